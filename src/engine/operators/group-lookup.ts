@@ -9,6 +9,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_KIND } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import type { Compilation } from "./calls/call-compiler.js";
+import { addColumn } from "./calls/call-compiler.js";
 
 /** Looks up the first `count` rows of its selection, and writes their group row addresses to `batch.groups`. */
 export type GroupLookup = (count: number) => void;
@@ -117,9 +118,7 @@ export function groupable(compiler: Compilation, column: Column): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
   const convert = column.type === "f64" ? call.orderDoubles : call.widenBools;
-  const out = batch.newColumn("i64");
-  compiler.addStep((rows) => convert(column.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "i64", (out, rows) => convert(column.vector, out, rows));
 }
 
 function composedLookup(

@@ -9,6 +9,7 @@ import type { SideTableName } from "../functions/aggregates/listed-aggregate.js"
 import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
+import { addColumn } from "./calls/call-compiler.js";
 import type { ExpressionCompiler } from "./expressions.js";
 import { compileGroupLookup, groupable } from "./group-lookup.js";
 import type { LocationColumns } from "./location-columns.js";
@@ -56,9 +57,7 @@ export function compileSideTable(
       ? new SideRowMemo(compiler.batch, [groups.groups, sideTable.groups])
       : undefined;
   const passes = sideRowColumns(compiler, name, side, locations).map((columns) =>
-    memo === undefined
-      ? compilePass(compiler, sideTable, keys, columns)
-      : compileMemoizedPass(compiler, sideTable, keys, columns, memo),
+    compilePass(compiler, sideTable, keys, columns, memo),
   );
   return {
     captureGroups: (count) => memo?.setMemoGroups(count),
@@ -115,40 +114,17 @@ function compilePass(
   table: PartialTable,
   keys: readonly Column[],
   { key, present, value }: SideRowColumns,
+  memo: SideRowMemo | undefined,
 ): SideTablePass {
-  const { batch } = compiler;
-  const { call } = batch.kernels;
-  const { selection, nonNullSelection, groups } = batch;
-  const lookup = compileGroupLookup(compiler, table.groups, [...keys, key], nonNullSelection);
-  const [accumulator] = table.schema.accumulators;
-  return (count) => {
-    const rows = call.selectNonNull(present, selection, count, nonNullSelection);
-    if (rows === 0) return;
-    lookup(rows);
-    accumulator?.aggregate.update(
-      call,
-      { groups, selection: nonNullSelection, count: rows },
-      value,
-      accumulator.offset,
-    );
-  };
-}
-
-function compileMemoizedPass(
-  compiler: ExpressionCompiler,
-  table: PartialTable,
-  keys: readonly Column[],
-  { key, present, value }: SideRowColumns,
-  memo: SideRowMemo,
-): SideTablePass {
-  const { selection, nonNullSelection, kernels } = compiler.batch;
-  const lookup = compileGroupLookup(compiler, table.groups, [...keys, key], memo.missed);
+  const { selection, nonNullSelection, groups, kernels } = compiler.batch;
+  const lookup = compileGroupLookup(compiler, table.groups, [...keys, key], memo?.missed ?? nonNullSelection);
   const [accumulator] = table.schema.accumulators;
   return (count) => {
     const rows = kernels.call.selectNonNull(present, selection, count, nonNullSelection);
     if (rows === 0) return;
-    memo.find(key.vector, nonNullSelection, rows, lookup);
-    const found = { groups: memo.found, selection: nonNullSelection, count: rows };
+    if (memo === undefined) lookup(rows);
+    else memo.find(key.vector, nonNullSelection, rows, lookup);
+    const found = { groups: memo?.found ?? groups, selection: nonNullSelection, count: rows };
     accumulator?.aggregate.update(kernels.call, found, value, accumulator.offset);
   };
 }
@@ -203,13 +179,11 @@ function entries(compiler: ExpressionCompiler, { argument }: SideTable, location
   const text = compiler.compile(
     isString ? argument : { kind: "call", type: "string", function: "cast", arguments: [argument] },
   );
-  const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const target = buffer.take(Number(call.stringBytes(text.vector, rows)) + call.entryBytes(rows));
-    call.composeEntries(locations.address, text.vector, target, out.vector, rows);
+    call.composeEntries(locations.address, text.vector, target, out, rows);
   });
-  return out;
 }
 
 const one = (compiler: ExpressionCompiler): Column => compiler.batch.constant("i64", 1n);
@@ -219,9 +193,9 @@ function filtered(compiler: ExpressionCompiler, { filter }: SideTable, column: C
   if (filter === null) return column;
   const { batch } = compiler;
   const condition = compiler.compile(filter);
-  const out = batch.newColumn(column.type === "bool" ? "i64" : column.type);
-  compiler.addStep((rows) => batch.kernels.call.nullUnless(condition.vector, column.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, column.type === "bool" ? "i64" : column.type, (out, rows) =>
+    batch.kernels.call.nullUnless(condition.vector, column.vector, out, rows),
+  );
 }
 
 /** Returns the aggregate's argument as doubles. */
@@ -229,9 +203,7 @@ function doubles(compiler: ExpressionCompiler, { argument }: SideTable): Column 
   const column = compiler.compile(argument);
   if (column.type === "f64") return column;
   const { batch } = compiler;
-  const out = batch.newColumn("f64");
-  compiler.addStep((rows) => batch.kernels.call.integersToDoubles(column.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "f64", (out, rows) => batch.kernels.call.integersToDoubles(column.vector, out, rows));
 }
 
 function registers(compiler: ExpressionCompiler, side: SideTable): SideRowColumns {

@@ -1,5 +1,6 @@
 /** Writes a table's rows in canonical order, so that equal rows produce identical bytes. */
 
+import { partitionPoint } from "../../base/binary-search.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ROW, SORT_COUNTER_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
@@ -110,14 +111,9 @@ export class Sealer {
   /** Returns the index of the first sorted entry, at or after `from`, that is past the given bucket. */
   #endOfPart(part: number, from: number, count: number): number {
     const { view } = this.#kernels.memory;
-    let [low, high] = [from, count];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const hashHigh = view.getUint32(this.#entries.address + middle * SORT_ENTRY_BYTES + ROW.hashHigh, true);
-      if (hashHigh >>> PART_SHIFT <= part) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const partAt = (index: number): number =>
+      view.getUint32(this.#entries.address + index * SORT_ENTRY_BYTES + ROW.hashHigh, true) >>> PART_SHIFT;
+    return from + partitionPoint(count - from, (index) => partAt(from + index) <= part);
   }
 
   #enlarge(rowCount: number): void {

@@ -4,11 +4,12 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, openSync, readSync, unlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { assert } from "../../base/assert.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
+import { writeAt } from "../../runtime/private-file.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "../decoding/carriage-returns.js";
 import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
 import { type JsonConverter, jsonConverter } from "../decoding/json-converter.js";
@@ -158,9 +159,7 @@ class StdinCopy {
     if (!this.isWhole || bytes.length === 0) return;
     try {
       this.#descriptor ??= openUnlinked();
-      for (let written = 0; written < bytes.length; ) {
-        written += writeSync(this.#descriptor, bytes, written, bytes.length - written, this.#length + written);
-      }
+      writeAt(this.#descriptor, bytes, this.#length);
       this.#length += bytes.length;
     } catch {
       this.#discard();

@@ -3,7 +3,7 @@
 import type { Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { CallExpression } from "../../plan.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 
 const V4_BITS = 32;
@@ -29,13 +29,11 @@ function compileNetwork(compiler: Compilation, call: CallExpression): Column {
 function compileWithoutPort(compiler: Compilation, call: CallExpression): Column {
   const { call: kernels } = compiler.batch.kernels;
   const text = compiler.compile(argumentOf(call, 0)).vector;
-  const out = compiler.batch.newColumn("string");
-  compiler.addStep((rows) => {
-    kernels.coalesceWide(text, text, out.vector, rows);
-    kernels.stripHostNames(out.vector, rows);
-    kernels.stripPorts(out.vector, rows);
+  return addColumn(compiler, "string", (out, rows) => {
+    kernels.coalesceWide(text, text, out, rows);
+    kernels.stripHostNames(out, rows);
+    kernels.stripPorts(out, rows);
   });
-  return out;
 }
 
 export const ADDRESSES: Readonly<Record<string, CallCompiler>> = {

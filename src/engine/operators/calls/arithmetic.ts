@@ -4,7 +4,7 @@ import type { Column } from "../../batches/batch.js";
 import { PlanError } from "../../errors/plan-error.js";
 import { OPERATION } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 const SYMBOLS = { add: "+", sub: "-", mul: "*", div: "//", mod: "%" } as const;
 
@@ -50,11 +50,9 @@ function compileDivision(compiler: Compilation, call: CallExpression): Column {
   const divisor = compiler.compile(argumentOf(call, 1));
   // Adding 0 turns -0 into 0, as grouping does.
   const right = calculate(compiler, "add", divisor, compiler.batch.constant("f64", 0), call);
-  const out = compiler.batch.newColumn("f64");
-  compiler.addStep((rows) =>
-    compiler.batch.kernels.call.calculateDoubles(OPERATION.div, left.vector, right.vector, out.vector, rows),
+  return addColumn(compiler, "f64", (out, rows) =>
+    compiler.batch.kernels.call.calculateDoubles(OPERATION.div, left.vector, right.vector, out, rows),
   );
-  return out;
 }
 
 /** Multiplies doubles by -1, so that negating 0 yields -0. Subtracts integers from 0. */

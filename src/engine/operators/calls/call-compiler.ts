@@ -3,6 +3,7 @@
 import type { Batch, Column } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
 import { PlanError } from "../../errors/plan-error.js";
+import type { VectorAddress } from "../../kernels/kernel-exports.js";
 import type { CallExpression, Expression, ValueType } from "../../plan.js";
 
 /** A program under construction, to which call compilers add steps. */
@@ -19,6 +20,17 @@ export interface Compilation {
 
 /** Adds the steps that compute a call, and returns the result column. Throws a `PlanError` for unsupported types. */
 export type CallCompiler = (compiler: Compilation, call: CallExpression) => Column;
+
+/** Returns a new column, and adds the step that fills it. */
+export function addColumn(
+  compiler: Pick<Compilation, "batch" | "addStep">,
+  type: ValueType,
+  fill: (out: VectorAddress, rows: number) => void,
+): Column {
+  const column = compiler.batch.newColumn(type);
+  compiler.addStep((rows) => fill(column.vector, rows));
+  return column;
+}
 
 /** Returns the argument at `index`. The binder has already checked the argument count. */
 export function argumentOf(call: CallExpression, index: number): Expression {

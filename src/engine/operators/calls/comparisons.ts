@@ -7,7 +7,7 @@ import { COMPARISON } from "../../kernels/layout.js";
 import type { CallExpression, Expression, ValueType } from "../../plan.js";
 import { groupable } from "../group-lookup.js";
 import { literalValue } from "../literals.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { storeList } from "./stored-lists.js";
 
 function comparisonKernel(compiler: Compilation, type: ValueType): CompareKernel {
@@ -30,9 +30,7 @@ const comparison =
     const left = compiler.compile(argumentOf(call, 0));
     const right = compiler.compile(argumentOf(call, 1));
     const compare = comparisonKernel(compiler, left.type);
-    const out = compiler.batch.newColumn("bool");
-    compiler.addStep((rows) => compare(operator, left.vector, right.vector, out.vector, rows));
-    return out;
+    return addColumn(compiler, "bool", (out, rows) => compare(operator, left.vector, right.vector, out, rows));
   };
 
 /** Compiles `in(x, a, b, …)` to a list lookup if all candidates are literals, and otherwise to `x = a OR x = b …`. */
@@ -47,10 +45,8 @@ function compileIn(compiler: Compilation, call: CallExpression): Column {
   }
   const column = groupable(compiler, compiler.compile(subject));
   const list = storeList(batch, literals.map(literalValue));
-  const out = batch.newColumn("bool");
   const search = column.type === "string" ? kernels.stringsIn : kernels.integersIn;
-  compiler.addStep((rows) => search(column.vector, list, out.vector, rows));
-  return out;
+  return addColumn(compiler, "bool", (out, rows) => search(column.vector, list, out, rows));
 }
 
 function equalToAny(subject: Expression, candidates: readonly Expression[]): Expression {
@@ -62,9 +58,7 @@ function equalToAny(subject: Expression, candidates: readonly Expression[]): Exp
 
 function compileIsNull(compiler: Compilation, call: CallExpression): Column {
   const subject = compiler.compile(argumentOf(call, 0));
-  const out = compiler.batch.newColumn("bool");
-  compiler.addStep((rows) => compiler.batch.kernels.call.testNull(subject.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "bool", (out, rows) => compiler.batch.kernels.call.testNull(subject.vector, out, rows));
 }
 
 export const COMPARISONS: Readonly<Record<string, CallCompiler>> = {

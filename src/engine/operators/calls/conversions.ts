@@ -6,7 +6,7 @@ import { checkStringLength } from "../../errors/scalar-error.js";
 import { hasKernel } from "../../functions/catalog.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import { argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 import { END, joinColumns, repaired, sliceColumn } from "./text-columns.js";
 import { clockOf, dayOf } from "./time.js";
@@ -17,13 +17,11 @@ const isInteger = (type: string): boolean => type === "i64" || type === "timesta
 const MAX_INTEGER_BYTES = 20;
 
 function writeIntegers(compiler: Compilation, integers: Column): Column {
-  const out = compiler.batch.newColumn("string");
   const buffer = new ScratchBuffer(compiler.batch);
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const target = buffer.take(BATCH_ROWS * MAX_INTEGER_BYTES);
-    compiler.batch.kernels.call.writeIntegers(integers.vector, target, out.vector, rows);
+    compiler.batch.kernels.call.writeIntegers(integers.vector, target, out, rows);
   });
-  return out;
 }
 
 /** Lengths of the time and date parts of a formatted timestamp. */
@@ -64,15 +62,13 @@ function compilePack(compiler: Compilation, call: CallExpression): Column {
     .map((column) => (column.type === "string" ? repaired(compiler, column) : column));
   const texts = columns.filter(({ type }) => type === "string");
   const stored = batch.storeWords(columns.flatMap(({ vector, type }) => [vector, OUTPUT_TYPE[type]]));
-  const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const textBytes = texts.reduce((sum, { vector }) => sum + Number(stringBytes(vector, rows)), 0);
     checkStringLength("pack", textBytes, rows);
     const target = buffer.take(rows * (columns.length * MAX_CELL_BYTES + 1) + MAX_ESCAPE_BYTES * textBytes);
-    packColumns(stored, columns.length, batch.live, target, out.vector, rows);
+    packColumns(stored, columns.length, batch.live, target, out, rows);
   });
-  return out;
 }
 
 function compileCast(compiler: Compilation, call: CallExpression): Column {

@@ -4,7 +4,7 @@ import type { Column } from "../../batches/batch.js";
 import type { KernelExports } from "../../kernels/kernel-exports.js";
 import type { PairKernel } from "../../kernels/kernel-types.js";
 import type { CallExpression } from "../../plan.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** Left-folds a binary kernel over all arguments. */
 const folded =
@@ -26,9 +26,7 @@ const folded =
 
 function compileNot(compiler: Compilation, call: CallExpression): Column {
   const operand = compiler.compile(argumentOf(call, 0));
-  const out = compiler.batch.newColumn("bool");
-  compiler.addStep((rows) => compiler.batch.kernels.call.notBools(operand.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "bool", (out, rows) => compiler.batch.kernels.call.notBools(operand.vector, out, rows));
 }
 
 /**
@@ -53,10 +51,10 @@ function compileCase(compiler: Compilation, call: CallExpression): Column {
 function compileNearMatch(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [condition, before, after] = [0, 2, 3].map((index) => compiler.compile(argumentOf(call, index)).vector);
-  const out = batch.newColumn("bool");
   const { markNearRows } = batch.kernels.call;
-  compiler.addStep((rows) => markNearRows(condition ?? 0, before ?? 0, after ?? 0, batch.live, out.vector, rows));
-  return out;
+  return addColumn(compiler, "bool", (out, rows) =>
+    markNearRows(condition ?? 0, before ?? 0, after ?? 0, batch.live, out, rows),
+  );
 }
 
 export const LOGIC: Readonly<Record<string, CallCompiler>> = {

@@ -8,7 +8,7 @@ import { OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, ValueType } from "../../plan.js";
 import { groupable } from "../group-lookup.js";
 import { literalText } from "../literals.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** A low load factor, so that most lookups end at the first slot. */
 const SLOTS_PER_ROW = 2;
@@ -44,9 +44,9 @@ function compileLookup(compiler: Compilation, call: CallExpression): Column {
   const types = keys.map(({ type }) => type);
   const table = storeTable(batch, call, types);
   const vectors = batch.storeWords(keys.map((key) => groupable(compiler, compiler.compile(key)).vector));
-  const out = batch.newColumn("i64");
-  compiler.addStep((rows) => batch.kernels.call.findLookupRows(table, vectors, batch.live, out.vector, rows));
-  return out;
+  return addColumn(compiler, "i64", (out, rows) =>
+    batch.kernels.call.findLookupRows(table, vectors, batch.live, out, rows),
+  );
 }
 
 /** Returns undefined if the table has too many values. */

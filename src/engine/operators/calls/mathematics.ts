@@ -8,16 +8,16 @@ import { powerOfTen } from "../../functions/scalar/mathematics.js";
 import { DOUBLE_FUNCTION } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import { calculate } from "./arithmetic.js";
-import { argumentOf, type CallCompiler, type Compilation, callOf, integerOf } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf, integerOf } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 
 const onDoubles =
   (name: keyof typeof DOUBLE_FUNCTION): CallCompiler =>
   (compiler, call) => {
     const { vector } = compiler.compile(argumentOf(call, 0));
-    const out = compiler.batch.newColumn("f64");
-    compiler.addStep((rows) => compiler.batch.kernels.call.mapDoubles(DOUBLE_FUNCTION[name], vector, out.vector, rows));
-    return out;
+    return addColumn(compiler, "f64", (out, rows) =>
+      compiler.batch.kernels.call.mapDoubles(DOUBLE_FUNCTION[name], vector, out, rows),
+    );
   };
 
 function compileAbsolute(compiler: Compilation, call: CallExpression): Column {
@@ -34,9 +34,9 @@ function compileRound(compiler: Compilation, call: CallExpression): Column {
   const scale = powerOfTen(Math.abs(Number(digits.value)));
   const [factor, divisor] = Number(digits.value) < 0 ? [1, scale] : [scale, 1];
   const { vector } = compiler.compile(argumentOf(call, 0));
-  const out = compiler.batch.newColumn("f64");
-  compiler.addStep((rows) => compiler.batch.kernels.call.roundDoubles(vector, factor, divisor, out.vector, rows));
-  return out;
+  return addColumn(compiler, "f64", (out, rows) =>
+    compiler.batch.kernels.call.roundDoubles(vector, factor, divisor, out, rows),
+  );
 }
 
 /** The expression below doubles in size with each argument. */

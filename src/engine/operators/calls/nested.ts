@@ -10,7 +10,7 @@ import { JSON_KIND } from "../../functions/scalar/nested-values.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { CallExpression } from "../../plan.js";
 import { ElementRows } from "../element-rows.js";
-import { argumentOf, type CallCompiler, type Compilation, callOf } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 
 /** A control character becomes `\u0001`. */
@@ -80,11 +80,9 @@ function compileChecked(compiler: Compilation, call: CallExpression): Column {
 function compileElement(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [lists, numbers] = [compiler.compile(argumentOf(call, 0)), compiler.compile(argumentOf(call, 1))];
-  const out = batch.newColumn("string");
-  compiler.addStep((rows) =>
-    batch.kernels.call.jsonElements(lists.vector, numbers.vector, batch.live, out.vector, rows),
+  return addColumn(compiler, "string", (out, rows) =>
+    batch.kernels.call.jsonElements(lists.vector, numbers.vector, batch.live, out, rows),
   );
-  return out;
 }
 
 function compilePath(compiler: Compilation, call: CallExpression): Column {

@@ -21,7 +21,7 @@ import { needlesOfPattern } from "../../regex/needles.js";
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
 import { requiredLiteral } from "../../regex/required-literal.js";
 import { literalText } from "../literals.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { LazyDfa } from "./lazy-dfa.js";
 import { compileMemoized } from "./memoized.js";
 import { storeSearch } from "./pattern-search.js";
@@ -81,9 +81,7 @@ function compileWithoutDfa(
   const nfa = buildBitNfa(compileProgram(node, groups, "point"));
   if (nfa === undefined) return compileSearch(compiler, compiled, text) ?? compileMemoized(compiler, call, [text]);
   const stored = storeBitNfa(batch, nfa, requiredLiteral(node));
-  const out = batch.newColumn("bool");
-  compiler.addStep((rows) => batch.kernels.call.matchBitNfa(text.vector, stored, out.vector, rows));
-  return out;
+  return addColumn(compiler, "bool", (out, rows) => batch.kernels.call.matchBitNfa(text.vector, stored, out, rows));
 }
 
 function copyBooleans({ kernels: { memory } }: Batch, source: Column, target: Column, rows: number): void {
@@ -133,10 +131,10 @@ function compileSearch(
   if (search === undefined) return undefined;
   const live = liveOnly(compiler, input);
   const text = matchesInvalidUtf8(pattern.program) ? repaired(compiler, live) : live;
-  const out = batch.newColumn(group === undefined ? "bool" : "string");
   const kernel = group === undefined ? batch.kernels.call.findMatches : batch.kernels.call.extractGroups;
-  compiler.addStep((rows) => kernel(text.vector, search.address, search.checkpoints(text, rows), out.vector, rows));
-  return out;
+  return addColumn(compiler, group === undefined ? "bool" : "string", (out, rows) =>
+    kernel(text.vector, search.address, search.checkpoints(text, rows), out, rows),
+  );
 }
 
 /** Compiles `regexp_extract(text, pattern, group)`. */

@@ -4,7 +4,7 @@ import type { Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { END, repaired, rewrittenColumn, sliceColumn, textKernel } from "./text-columns.js";
 
@@ -71,19 +71,17 @@ function compileReplace(compiler: Compilation, call: CallExpression): Column {
   const [from, to] = [part, other].map((text) => new TextEncoder().encode(text)) as [Uint8Array, Uint8Array];
   const [storedFrom, storedTo] = [from, to].map((bytes) => batch.storeBytes(bytes)) as [number, number];
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
-  const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
   const { call: kernels } = batch.kernels;
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const growth = to.length - from.length;
     const added =
       growth > 0 ? Number(kernels.countOccurrences(text.vector, storedFrom, from.length, rows)) * growth : 0;
     const bytes = Number(kernels.stringBytes(text.vector, rows)) + added;
     checkStringLength("replace", bytes, rows);
     const target = buffer.take(bytes);
-    kernels.replaceOccurrences(text.vector, storedFrom, from.length, storedTo, to.length, target, out.vector, rows);
+    kernels.replaceOccurrences(text.vector, storedFrom, from.length, storedTo, to.length, target, out, rows);
   });
-  return out;
 }
 
 const DROPPED = 0xff;
@@ -114,9 +112,9 @@ function compileTranslate(compiler: Compilation, call: CallExpression): Column {
 function compileStrpos(compiler: Compilation, call: CallExpression): Column {
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const part = repaired(compiler, compiler.compile(argumentOf(call, 1)));
-  const out = compiler.batch.newColumn("i64");
-  compiler.addStep((rows) => compiler.batch.kernels.call.locateStrings(text.vector, part.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "i64", (out, rows) =>
+    compiler.batch.kernels.call.locateStrings(text.vector, part.vector, out, rows),
+  );
 }
 
 type Bounds = readonly [from: number, to: number];
@@ -160,14 +158,8 @@ function compileReverse(compiler: Compilation, call: CallExpression): Column {
 /** `concat` treats NULL as an empty string. */
 function compileConcat(compiler: Compilation, call: CallExpression): Column {
   const empty: Expression = { kind: "literal", type: "string", value: "" };
-  const textCall = (name: string, ...parts: readonly Expression[]): Expression => ({
-    kind: "call",
-    type: "string",
-    function: name,
-    arguments: parts,
-  });
-  const parts = call.arguments.map((part) => textCall("coalesce", part, empty));
-  return compiler.compile(parts.reduce((joined, part) => textCall("join", joined, part)));
+  const parts = call.arguments.map((part) => callOf("coalesce", "string", part, empty));
+  return compiler.compile(parts.reduce((joined, part) => callOf("join", "string", joined, part)));
 }
 
 export const SUBSTRINGS: Readonly<Record<string, CallCompiler>> = {

@@ -6,20 +6,18 @@ import { checkStringLength } from "../../errors/scalar-error.js";
 import { storeNeedles } from "../../formats/steps/stored-needles.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Needles } from "../../regex/needles.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** Concatenates two columns. The result is NULL if either input is NULL. */
 export function joinColumns(compiler: Compilation, left: Column, right: Column): Column {
   const kernels = compiler.batch.kernels.call;
-  const out = compiler.batch.newColumn("string");
   const buffer = new ScratchBuffer(compiler.batch);
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const bytes = Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows));
     checkStringLength("||", bytes, rows);
     const target = buffer.take(bytes);
-    kernels.joinStrings(left.vector, right.vector, target, out.vector, rows);
+    kernels.joinStrings(left.vector, right.vector, target, out, rows);
   });
-  return out;
 }
 
 /** A slice position that means the end of the string. */
@@ -27,18 +25,18 @@ export const END = 2 ** 31 - 1;
 
 /** Like JavaScript's `slice(from, to)`, but counts code points. */
 export function sliceColumn(compiler: Compilation, text: Column, from: number, to: number): Column {
-  const out = compiler.batch.newColumn("string");
-  compiler.addStep((rows) => compiler.batch.kernels.call.sliceStrings(text.vector, from, to, out.vector, rows));
-  return out;
+  return addColumn(compiler, "string", (out, rows) =>
+    compiler.batch.kernels.call.sliceStrings(text.vector, from, to, out, rows),
+  );
 }
 
 /** Returns the column with NULL in the rows that are not live, so that an expensive kernel skips them. */
 export function liveOnly(compiler: Compilation, text: Column): Column {
   const { batch } = compiler;
   const live = batch.shared("live rows", () => batch.newColumnOver("bool", batch.live));
-  const out = batch.newColumn("string");
-  compiler.addStep((rows) => batch.kernels.call.nullUnless(live.vector, text.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "string", (out, rows) =>
+    batch.kernels.call.nullUnless(live.vector, text.vector, out, rows),
+  );
 }
 
 /** One invalid byte expands to at most this many bytes of U+FFFD. */
@@ -48,14 +46,12 @@ const MAX_REPAIRED_BYTES = 3;
 export function repaired(compiler: Compilation, text: Column): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
-  const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const invalidBytes = Number(call.illFormedBytes(text.vector, rows));
-    if (invalidBytes === 0) call.copyWide(text.vector, out.vector, rows);
-    else call.repairStrings(text.vector, buffer.take(MAX_REPAIRED_BYTES * invalidBytes), out.vector, rows);
+    if (invalidBytes === 0) call.copyWide(text.vector, out, rows);
+    else call.repairStrings(text.vector, buffer.take(MAX_REPAIRED_BYTES * invalidBytes), out, rows);
   });
-  return out;
 }
 
 /**
@@ -70,13 +66,11 @@ export function rewrittenColumn(
 ): Column {
   const { batch } = compiler;
   const valid = repaired(compiler, text);
-  const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
-  compiler.addStep((rows) => {
+  return addColumn(compiler, "string", (out, rows) => {
     const target = buffer.take(maxBytesOf(Number(batch.kernels.call.stringBytes(valid.vector, rows)), rows));
-    write(valid.vector, target, out.vector, rows);
+    write(valid.vector, target, out, rows);
   });
-  return out;
 }
 
 /** Empties the strings that contain none of the needles, so that a slower matcher rejects them at once. */
@@ -84,9 +78,9 @@ export function candidates(compiler: Compilation, text: Column, needles: Needles
   if (needles === undefined) return text;
   const { batch } = compiler;
   const stored = storeNeedles(batch, needles);
-  const out = batch.newColumn("string");
-  compiler.addStep((rows) => batch.kernels.call.keepCandidates(text.vector, stored, out.vector, rows));
-  return out;
+  return addColumn(compiler, "string", (out, rows) =>
+    batch.kernels.call.keepCandidates(text.vector, stored, out, rows),
+  );
 }
 
 /** Compiles a function of one string. An invalid sequence counts as U+FFFD, as it does after grouping, where strings are already decoded. */
@@ -94,7 +88,5 @@ export const textKernel =
   (kernel: "countBytes" | "measureStrings" | "urlPaths" | "hashStrings", type: "i64" | "string"): CallCompiler =>
   (compiler, call) => {
     const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
-    const out = compiler.batch.newColumn(type);
-    compiler.addStep((rows) => compiler.batch.kernels.call[kernel](text.vector, out.vector, rows));
-    return out;
+    return addColumn(compiler, type, (out, rows) => compiler.batch.kernels.call[kernel](text.vector, out, rows));
   };

@@ -11,7 +11,7 @@ import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { Expression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
 import { literalText } from "../literals.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 import { candidates, END, joinColumns, repaired, sliceColumn, textKernel } from "./text-columns.js";
 
@@ -71,9 +71,7 @@ const like =
     const isSlow = (ignoresCase || parsed.hasUnderscore) && !parsed.isAnchoredAtStart;
     const needles = isSlow ? needlesOfLike(source, name) : undefined;
     const text = candidates(compiler, compiler.compile(argumentOf(call, 0)), needles);
-    const out = batch.newColumn("bool");
-    compiler.addStep((rows) => batch.kernels.call.likeStrings(text.vector, pattern, out.vector, rows));
-    return out;
+    return addColumn(compiler, "bool", (out, rows) => batch.kernels.call.likeStrings(text.vector, pattern, out, rows));
   };
 
 const search =
@@ -81,11 +79,9 @@ const search =
   (compiler, call) => {
     const text = compiler.compile(argumentOf(call, 0));
     const needle = compiler.compile(argumentOf(call, 1));
-    const out = compiler.batch.newColumn("bool");
-    compiler.addStep((rows) =>
-      compiler.batch.kernels.call.findStrings(mode, text.vector, needle.vector, out.vector, rows),
+    return addColumn(compiler, "bool", (out, rows) =>
+      compiler.batch.kernels.call.findStrings(mode, text.vector, needle.vector, out, rows),
     );
-    return out;
   };
 
 const folding =
@@ -93,13 +89,11 @@ const folding =
   (compiler, call) => {
     const { kernels } = compiler.batch;
     const text = compiler.compile(argumentOf(call, 0));
-    const out = compiler.batch.newColumn("string");
     const buffer = new ScratchBuffer(compiler.batch);
-    compiler.addStep((rows) => {
+    return addColumn(compiler, "string", (out, rows) => {
       const target = buffer.take(Number(kernels.call.stringBytes(text.vector, rows)));
-      kernels.call.foldCase(text.vector, firstLetter.charCodeAt(0), target, out.vector, rows);
+      kernels.call.foldCase(text.vector, firstLetter.charCodeAt(0), target, out, rows);
     });
-    return out;
   };
 
 /** The kernel converts ASCII strings, and the others are memoized. */
@@ -138,11 +132,6 @@ function joinPresent(compiler: Compilation, prefix: string, parts: readonly Expr
 /** Each join copies the parts before it, so longer lists are memoized. */
 const MAX_JOINED_PARTS = 8;
 
-const compileConcat: CallCompiler = (compiler, call) =>
-  call.arguments.length > MAX_JOINED_PARTS
-    ? compileMemoized(compiler, call)
-    : joinPresent(compiler, "", call.arguments);
-
 /** Compiles `concat_ws`, by putting the separator before every part and dropping the first one. */
 const compileSeparated: CallCompiler = (compiler, call) => {
   const [separator, ...parts] = call.arguments;
@@ -173,7 +162,6 @@ const compileTemplate: CallCompiler = (compiler, call) => {
 export const TEXT: Readonly<Record<string, CallCompiler>> = {
   like: like("like"),
   ilike: like("ilike"),
-  concat: compileConcat,
   concat_ws: compileSeparated,
   contains: search(MATCH_MODE.contains),
   starts_with: search(MATCH_MODE.starts_with),

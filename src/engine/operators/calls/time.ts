@@ -8,6 +8,7 @@ import { BUCKET_ORIGIN_MICROS } from "../../functions/scalar/time-parts.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import { literalText } from "../literals.js";
 import {
+  addColumn,
   argumentOf,
   type CallCompiler,
   type Compilation,
@@ -49,11 +50,9 @@ function compileTruncation(compiler: Compilation, call: CallExpression): Column 
     const units = [...FIXED_UNITS.keys(), ...MONTHS_PER_UNIT.keys()].join(", ");
     throw new PlanError("unsupported-function", `date_trunc does not support the unit "${unit}"; use one of: ${units}`);
   }
-  const out = batch.newColumn("timestamp");
-  compiler.addStep((rows) =>
-    batch.kernels.call.truncateTime(time.vector, fixedMicros, originMicros, months, out.vector, rows),
+  return addColumn(compiler, "timestamp", (out, rows) =>
+    batch.kernels.call.truncateTime(time.vector, fixedMicros, originMicros, months, out, rows),
   );
-  return out;
 }
 
 const truncated = (unit: string, time: Expression): CallExpression =>
@@ -76,11 +75,9 @@ function compileBucket(compiler: Compilation, call: CallExpression): Column {
   if (width.kind !== "literal" || width.value === null) throw unsupportedTypes(call);
   const widthMicros = BigInt(width.value);
   const time = compiler.compile(argumentOf(call, 1));
-  const out = batch.newColumn("timestamp");
-  compiler.addStep((rows) =>
-    batch.kernels.call.truncateTime(time.vector, widthMicros, BUCKET_ORIGIN_MICROS, 0, out.vector, rows),
+  return addColumn(compiler, "timestamp", (out, rows) =>
+    batch.kernels.call.truncateTime(time.vector, widthMicros, BUCKET_ORIGIN_MICROS, 0, out, rows),
   );
-  return out;
 }
 
 interface CountedPart {
@@ -111,11 +108,9 @@ function compilePart(compiler: Compilation, call: CallExpression): Column {
   }
   const { unitMicros, originMicros, modulus } = counted;
   const { vector } = compiler.compile(time);
-  const out = batch.newColumn("i64");
-  compiler.addStep((rows) =>
-    batch.kernels.call.countTimeUnits(vector, unitMicros, originMicros, modulus, out.vector, rows),
+  return addColumn(compiler, "i64", (out, rows) =>
+    batch.kernels.call.countTimeUnits(vector, unitMicros, originMicros, modulus, out, rows),
   );
-  return out;
 }
 
 /**
@@ -148,9 +143,9 @@ const shifting =
     const { batch } = compiler;
     const { address, count } = storeZone(batch, literalText(argumentOf(call, 2), call.function));
     const time = compiler.compile(argumentOf(call, 0));
-    const out = batch.newColumn("timestamp");
-    compiler.addStep((rows) => batch.kernels.call[kernel](time.vector, address, count, out.vector, rows));
-    return out;
+    return addColumn(compiler, "timestamp", (out, rows) =>
+      batch.kernels.call[kernel](time.vector, address, count, out, rows),
+    );
   };
 
 const microsOf = (time: Expression): Expression => callOf("epoch_us", "i64", time);
@@ -179,9 +174,9 @@ function compileDifference(compiler: Compilation, call: CallExpression): Column 
 
 function compileFromSeconds(compiler: Compilation, call: CallExpression): Column {
   const seconds = compiler.compile(argumentOf(call, 0));
-  const out = compiler.batch.newColumn("timestamp");
-  compiler.addStep((rows) => compiler.batch.kernels.call.secondsToTimes(seconds.vector, out.vector, rows));
-  return out;
+  return addColumn(compiler, "timestamp", (out, rows) =>
+    compiler.batch.kernels.call.secondsToTimes(seconds.vector, out, rows),
+  );
 }
 
 const STATUS_CLASSES = ["1xx", "2xx", "3xx", "4xx", "5xx"];

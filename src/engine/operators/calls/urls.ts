@@ -5,7 +5,7 @@ import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { rewrittenColumn, textKernel } from "./text-columns.js";
 
@@ -85,12 +85,10 @@ function compileUnescaped(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const { decodeEscapes, stringBytes } = batch.kernels.call;
   const text = compiler.compile(argumentOf(call, 0));
-  const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
-  compiler.addStep((rows) =>
-    decodeEscapes(text.vector, buffer.take(Number(stringBytes(text.vector, rows))), out.vector, rows),
+  return addColumn(compiler, "string", (out, rows) =>
+    decodeEscapes(text.vector, buffer.take(Number(stringBytes(text.vector, rows))), out, rows),
   );
-  return out;
 }
 
 export const URLS: Readonly<Record<string, CallCompiler>> = {
