@@ -2,6 +2,7 @@
 
 import type { Arrival } from "../job/arrivals.js";
 import type { BundledFile } from "../job/bundled-files.js";
+import { intersect, union } from "../job/byte-ranges.js";
 import type { ScanMask } from "../job/masks.js";
 import type { FilePod } from "../job/pods.js";
 import type { ByteRange } from "../job/tree.js";
@@ -51,7 +52,7 @@ export function matchingRanges(filter: Expression | null, origin: FileOrigin): r
     // No file has this name, so a filter that it passes selects no files by name.
     if (matchingRanges(filter, { fileName: "", nodeName }).length > 0) return EVERYTHING;
     const files = bundled.filter(({ fileName }) => matchingRanges(filter, { fileName, nodeName }).length > 0);
-    return union(files.map(({ start, end }) => ({ start, end })));
+    return union(files);
   }
   if (filter.function !== "and" && filter.function !== "or") return rangesOfComparison(filter, origin);
   const operands = filter.arguments.map((operand) => matchingRanges(operand, origin));
@@ -73,21 +74,4 @@ function rangesOfComparison(call: CallExpression, { fileName, nodeName }: FileOr
   const lineStart = Math.max(0, offset - MAX_PARTIAL_BYTES);
   const start = ["eq", "ge", "gt"].includes(call.function) ? Math.floor(lineStart / PAGE_BYTES) * PAGE_BYTES : 0;
   return [{ start, end: ["eq", "le", "lt"].includes(call.function) ? offset + 1 : END }];
-}
-
-export const intersect = (left: readonly ByteRange[], right: readonly ByteRange[]): readonly ByteRange[] =>
-  left
-    .flatMap((one) =>
-      right.map(({ start, end }) => ({ start: Math.max(start, one.start), end: Math.min(end, one.end) })),
-    )
-    .filter(({ start, end }) => start < end);
-
-function union(ranges: ByteRange[]): readonly ByteRange[] {
-  const merged: ByteRange[] = [];
-  for (const range of ranges.sort((left, right) => left.start - right.start)) {
-    const last = merged.at(-1);
-    if (last === undefined || range.start > last.end) merged.push(range);
-    else merged[merged.length - 1] = { start: last.start, end: Math.max(last.end, range.end) };
-  }
-  return merged;
 }

@@ -1,12 +1,12 @@
 /** Binds each new file to a stream: to one whose text it is proven to have, or else to a new one. */
 
 import { uncompressedPath } from "../../base/rotated-names.js";
+import { union } from "../../job/byte-ranges.js";
 import { fingerprintAt } from "../../sources/files/fingerprint.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
 import { type Compared, isLive, isNamedAfter, isPrefix, mayBePruned, type Subject } from "../sameness/evidence.js";
 import { startHashOf, startKeys, startsLike } from "../sameness/nominate.js";
 import { type Verdict, verdictOn } from "../sameness/verdict.js";
-import { union } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodedFile } from "./decoded-file.js";

@@ -1,5 +1,6 @@
 /** Finds what a file has taken from other logs, and keeps their forgotten lines out of its stream. */
 
+import { bytesOf, subtract, union } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { OpenText } from "../../sources/follow/file-text.js";
 import { alignVersions } from "../sameness/align-versions.js";
@@ -8,7 +9,7 @@ import { movedForgotten } from "../sameness/moved-forgotten.js";
 import type { ComparedText } from "../sameness/rewritten-range.js";
 import { areCopies } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Stream } from "../segments/segment-format.js";
-import { bytesOf, coverageOf, subtract, union } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";

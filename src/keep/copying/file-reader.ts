@@ -1,6 +1,7 @@
 /** Appends the final records of a file to the stream that it is bound to. */
 
 import { isRotatedPath } from "../../base/rotated-names.js";
+import { intersect, subtract } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Fingerprint } from "../../sources/files/fingerprint.js";
 import type { Outlook } from "../../tail/complete-records.js";
@@ -8,7 +9,7 @@ import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges, joinSpans, outlineOf } from "../sameness/forgotten-text.js";
 import { startHashOf } from "../sameness/nominate.js";
 import type { Stream } from "../segments/segment-format.js";
-import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 

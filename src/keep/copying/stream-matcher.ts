@@ -3,6 +3,7 @@
 import { basename, dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
+import { intersect } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
@@ -12,7 +13,6 @@ import { startKeys, startsLike } from "../sameness/nominate.js";
 import type { ComparedText, OldText } from "../sameness/rewritten-range.js";
 import { requirementOf } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Repeat, type Stream, type TimeBounds } from "../segments/segment-format.js";
-import { intersect } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import { type NewVersion, timesOf } from "./new-version.js";

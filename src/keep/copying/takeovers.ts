@@ -5,13 +5,14 @@
 
 import { messageOf } from "../../base/message-of.js";
 import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
+import { intersect, subtract, union } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";
 import { type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
 import type { Repeat, Stream } from "../segments/segment-format.js";
 import { lookupKey } from "../segments/stream-pack.js";
-import { coverageOf, intersect, subtract, union } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { comparedText } from "./edited-text.js";

@@ -1,11 +1,11 @@
 /** Revises footers, so that they mark forgotten text and have no checksum of it. */
 
+import { union } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { forgottenRanges, joinSpans, withoutSamples } from "../sameness/forgotten-text.js";
 import type { Footer, ForgottenSpan } from "../segments/segment-format.js";
 import type { Segment, SegmentSet } from "../segments/segment-set.js";
 import { footerOf } from "../segments/stored-segments.js";
-import { union } from "../segments/stream-ranges.js";
 import type { Removals } from "./rewrite-segment.js";
 
 export class ErasedSamples {

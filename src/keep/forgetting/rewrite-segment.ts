@@ -1,12 +1,13 @@
 /** Writes the next revision of a segment, without some bytes of its streams. The other bytes keep their offsets. */
 
 import { countBefore } from "../../base/binary-search.js";
+import { intersect, subtract } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { type MergedFrame, writeMergedSegment } from "../segments/merge-segments.js";
 import { type Footer, STAND_IN_REVISIONS } from "../segments/segment-format.js";
 import { type KeptFrame, readStored, type Segment, verifiedText } from "../segments/segment-set.js";
 import { footerOf } from "../segments/stored-segments.js";
-import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import { encodeFrame, type WrittenSegment, writeSegment } from "../segments/write-segment.js";
 import type { SegmentStore } from "../stores/segment-store.js";
 

@@ -5,9 +5,9 @@
 
 import { countBefore } from "../../base/binary-search.js";
 import { getOrCreate } from "../../base/get-or-create.js";
+import { union } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { TimeBounds } from "../segments/segment-format.js";
-import { union } from "../segments/stream-ranges.js";
 import type { ComparedText, OldText } from "./rewritten-range.js";
 import { type TimedRecord, visitRecords } from "./timed-records.js";
 

@@ -3,11 +3,12 @@
  * its file is gone. These functions are pure.
  */
 
+import { intersect, subtract } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { CHECKED_BYTES, type Fingerprint } from "../../sources/files/fingerprint.js";
 import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
 import type { Footer, ForgottenSpan, Frame, KeptFile, Outline, Stream } from "../segments/segment-format.js";
-import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 
 type Frames = readonly Pick<Frame, "offset" | "bytes" | "holes">[];
 

@@ -4,10 +4,10 @@
  */
 
 import { countBefore } from "../../base/binary-search.js";
+import { bytesOf, union } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
 import type { TimeBounds } from "../segments/segment-format.js";
-import { bytesOf, union } from "../segments/stream-ranges.js";
 import { changedForgotten, type SourceLog } from "./changed-forgotten.js";
 import { type HashedLine, LineIndex, REPEATED, sharesOf, visitLines } from "./line-index.js";
 import type { ComparedText } from "./rewritten-range.js";

@@ -22,34 +22,3 @@ export function coverageOf(frames: readonly Pick<Frame, "offset" | "bytes" | "ho
   }
   return ranges;
 }
-
-/** `ranges` may be in any order, and may overlap. */
-export const union = (ranges: readonly ByteRange[]): ByteRange[] =>
-  coverageOf(
-    ranges
-      .map(({ start, end }) => ({ offset: start, bytes: end - start }))
-      .sort((one, other) => one.offset - other.offset),
-  );
-
-export const bytesOf = (ranges: readonly ByteRange[]): number =>
-  ranges.reduce((sum, { start, end }) => sum + end - start, 0);
-
-export function intersect(left: readonly ByteRange[], right: readonly ByteRange[]): ByteRange[] {
-  const ranges: ByteRange[] = [];
-  for (let [one, other] = [0, 0]; ; ) {
-    const [first, second] = [left[one], right[other]];
-    if (first === undefined || second === undefined) return ranges;
-    const [start, end] = [Math.max(first.start, second.start), Math.min(first.end, second.end)];
-    if (start < end) ranges.push({ start, end });
-    if (first.end < second.end) one += 1;
-    else other += 1;
-  }
-}
-
-export function subtract(ranges: readonly ByteRange[], removed: readonly ByteRange[]): ByteRange[] {
-  const rest = [0, ...removed.map(({ end }) => end)].map((start, index) => ({
-    start,
-    end: removed[index]?.start ?? Number.POSITIVE_INFINITY,
-  }));
-  return intersect(ranges, rest);
-}

@@ -5,12 +5,13 @@ import { crc32 } from "node:zlib";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
 import { rotationOf } from "../../base/rotated-names.js";
+import { subtract } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { homeOf } from "../../sources/duplicates/copy-names.js";
 import { type ReadAt, readRange } from "../../sources/files/read-at.js";
 import type { KeptFrame } from "../segments/segment-set.js";
-import { coverageOf, subtract } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import type { NamedStream } from "./describe-kept.js";
 import type { ListedFile } from "./file-snapshot.js";
 

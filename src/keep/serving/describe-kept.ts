@@ -10,6 +10,7 @@ import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import { FormatError, isDetected } from "../../engine/front/formats.js";
 import { KEY_LEAD_BYTES } from "../../engine/front/masking.js";
 import { MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
+import { intersect } from "../../job/byte-ranges.js";
 import { containerIdOf, UNKNOWN_CONTAINER } from "../../job/containers.js";
 import type { Extent } from "../../job/extent.js";
 import { masksOf, withoutMasks } from "../../job/masks.js";
@@ -19,7 +20,7 @@ import type { DescribeRequest, FileDescription } from "../../ports/source-catalo
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import type { FooterProblem, StreamFormat, TimeBounds } from "../segments/segment-format.js";
 import { ALL_TIMES, copyOf, isArchived, type KeptFrame, type KeptStream } from "../segments/segment-set.js";
-import { coverageOf, intersect } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import { formatOfKept } from "./kept-format.js";
 import { contentOf, generationOf } from "./kept-version.js";
 import { inBundles, type NamedStream } from "./stream-bundles.js";

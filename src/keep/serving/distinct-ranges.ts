@@ -3,12 +3,12 @@
  * it, so globs and rights neither lose nor gain lines.
  */
 
+import { intersect, subtract } from "../../job/byte-ranges.js";
 import { STORED_VIEW } from "../../job/stored-view.js";
 import type { ByteRange } from "../../job/tree.js";
 import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { findingOf } from "../sameness/verdict.js";
 import type { Repeat, Stream } from "../segments/segment-format.js";
-import { intersect, subtract } from "../segments/stream-ranges.js";
 
 /** A stream that a query reads. */
 export interface ReadStream {

@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { nameOfKeeper } from "../../base/ids.js";
+import { intersect } from "../../job/byte-ranges.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Locator } from "../../ports/executor.js";
@@ -10,7 +11,7 @@ import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { keptLocator } from "../../sources/kept/frame-reader.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
-import { coverageOf, intersect } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import { keptName } from "./kept-names.js";
 import { contentOf, type KeptVersion } from "./kept-version.js";
 import { bundledFilesOf, framesIn } from "./stream-bundles.js";

@@ -1,11 +1,12 @@
 /** Plans what a query reads of a kept directory, from one snapshot of its keeper. */
 
 import { compileLogGlob } from "../../base/log-glob.js";
+import { subtract } from "../../job/byte-ranges.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
 import type { Inspection, Keeper } from "../keeper.js";
-import { coverageOf, subtract } from "../segments/stream-ranges.js";
+import { coverageOf } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import { type ListedMember, membersOf } from "./archived-streams.js";

@@ -1,7 +1,8 @@
 /** Narrows the ranges of a span to the parts that seeking and the filter leave. */
 
 import type { MapPlan } from "../../engine/plan.js";
-import { intersect, matchingRanges } from "../../engine/plan-ranges.js";
+import { matchingRanges } from "../../engine/plan-ranges.js";
+import { intersect } from "../../job/byte-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";

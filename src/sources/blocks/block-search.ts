@@ -2,13 +2,14 @@
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import { needlesFor } from "../../engine/front/text-index.js";
+import { union } from "../../job/byte-ranges.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { BlockFile, BlockQuestion, NarrowedBlocks } from "../../ports/source-catalog.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import type { ReadAt } from "../files/read-at.js";
 import { MAX_PRESUMED_MS } from "../model/quiet-time.js";
-import { candidateRanges, joinRanges, needleReachOf, recordStartTest, type SearchedRange } from "./candidate-ranges.js";
+import { candidateRanges, needleReachOf, recordStartTest, type SearchedRange } from "./candidate-ranges.js";
 import { type Check, type CheckedRange, isDue, recheck } from "./checks.js";
 import type { Block, FileBlocks } from "./file-blocks.js";
 import type { KeptBlocks } from "./kept-blocks.js";
@@ -66,7 +67,7 @@ export class BlockSearch {
     const candidates = candidateRanges(searched, { start, end: scanSize }, reachBytes, recordStartTest(format, read));
     // A scan of a container's log starts twice its reach before each range.
     const gapBytes = Number.isFinite(reachBytes) ? Math.max(MIN_GAP_BYTES, 2 * reachBytes) : MIN_GAP_BYTES;
-    return { ranges: joinRanges(candidates, gapBytes) };
+    return { ranges: union(candidates, gapBytes) };
   }
 
   /** Reads the range only if its last check is too old. */

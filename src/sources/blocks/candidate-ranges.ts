@@ -71,14 +71,3 @@ export function candidateRanges(
   }
   return candidates.reverse();
 }
-
-/** Joins ranges that are at most `gapBytes` apart. They must be sorted. */
-export function joinRanges(ranges: readonly ByteRange[], gapBytes: number): readonly ByteRange[] {
-  const joined: ByteRange[] = [];
-  for (const { start, end } of ranges) {
-    const last = joined.at(-1);
-    if (last !== undefined && start - last.end <= gapBytes) joined[joined.length - 1] = { start: last.start, end };
-    else joined.push({ start, end });
-  }
-  return joined;
-}

@@ -2,6 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { DAY_MS } from "../../../src/base/time-units.js";
+import { intersect } from "../../../src/job/byte-ranges.js";
 import type { ByteRange } from "../../../src/job/tree.js";
 import { SourceCopier } from "../../../src/keep/copying/source-copier.js";
 import { forgetRecords } from "../../../src/keep/forgetting/forget.js";
@@ -10,7 +11,7 @@ import { Keeper } from "../../../src/keep/keeper.js";
 import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
 import { readFooter } from "../../../src/keep/segments/segment-format.js";
 import { type KeptStream, readStored, verifiedText } from "../../../src/keep/segments/segment-set.js";
-import { coverageOf, intersect } from "../../../src/keep/segments/stream-ranges.js";
+import { coverageOf } from "../../../src/keep/segments/stream-ranges.js";
 import type { NamedStream } from "../../../src/keep/serving/describe-kept.js";
 import { planSource } from "../../../src/keep/serving/plan-source.js";
 import { type StreamFilter, selectStreams } from "../../../src/keep/serving/select-streams.js";
