@@ -8,7 +8,7 @@ test.each([
 ])("doctor %s", async (_, uptimeMs, joining) => {
   const joined = { self: "a", members: [], usage: { uptimeMs } };
   const cluster = vi.fn(async () => joined).mockResolvedValueOnce({ ...joined, isJoining: true });
-  expect((await clusterFacts({ cluster, service: async () => ({ nodes: [] }) })).joining).toBe(joining);
+  expect((await clusterFacts({ cluster, call: async () => ({ nodes: [] }) })).joining).toBe(joining);
 });
 
 test.each([
@@ -21,9 +21,9 @@ test.each([
   });
   const cluster = vi.fn(async () => listed("alive alive alive"));
   for (const states of earlier) cluster.mockResolvedValueOnce(listed(states));
-  const service = async () => ({
+  const call = async () => ({
     nodes: [{ probes: ["1", "2"].map((id) => ({ id, outcome: ProbeOutcome.RUNNING })) }],
   });
-  const { members } = await clusterFacts({ cluster, service });
+  const { members } = await clusterFacts({ cluster, call });
   expect(members.map(({ state }) => state)).toEqual(["alive", "alive", "alive"]);
 });
