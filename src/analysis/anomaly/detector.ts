@@ -3,7 +3,8 @@
  * a replay gives the same result as a live evaluation. `docs/internals/decisions/0106-anomaly-detection.md` cites the methods.
  */
 
-import { Baseline, type Basis, type Forecast, type Spread } from "../series/baseline.js";
+import { Baseline, type Spread } from "../series/baseline.js";
+import { sum } from "../series/statistics.js";
 
 export interface Series {
   /** The start of the first bucket, in milliseconds since 1970 UTC. */
@@ -24,7 +25,6 @@ export interface Deviation {
   /** The mean of the buckets outside the range, and of their ranges. */
   readonly observed: number;
   readonly expected: Spread;
-  readonly basis: Basis;
   /** Whether the last known bucket is outside the range. */
   readonly ongoing: boolean;
 }
@@ -78,7 +78,7 @@ export function findAnomalies(series: Series, { fromIndex = 0 }: { fromIndex?: n
     const [first, last] = [outliers[0], outliers.at(-1)];
     if (detected === undefined || first === undefined || last === undefined || last.index < fromIndex) return [];
     const timeOf = (index: number): number => series.startMs + index * series.stepMs;
-    const mean = (measure: (outlier: Outlier) => number): number => sumOf(outliers, measure) / outliers.length;
+    const mean = (measure: (outlier: Outlier) => number): number => sum(outliers.map(measure)) / outliers.length;
     return {
       direction: first.direction,
       fromMs: timeOf(first.index),
@@ -90,7 +90,6 @@ export function findAnomalies(series: Series, { fromIndex = 0 }: { fromIndex?: n
         typical: mean(({ typical }) => typical),
         high: mean(({ high }) => high),
       },
-      basis: first.basis,
       ongoing: last.index === lastKnown,
     };
   });
@@ -107,7 +106,6 @@ interface Outlier extends Spread {
   readonly index: number;
   readonly value: number;
   readonly direction: Deviation["direction"];
-  readonly basis: Basis;
   /** The distance from the range, in standard deviations. */
   readonly excess: number;
 }
@@ -122,9 +120,6 @@ interface Run {
   /** The index of the bucket in which the run became significant. */
   detected?: number;
 }
-
-const sumOf = (outliers: readonly Outlier[], measure: (outlier: Outlier) => number): number =>
-  outliers.reduce((sum, outlier) => sum + measure(outlier), 0);
 
 function replay({ values, stepMs, kind }: Series): { readonly runs: readonly Run[]; readonly baseline: Baseline } {
   const scale: Scale = SCALES[kind];
@@ -171,8 +166,8 @@ function isSignificant(run: Run, earlier: readonly Run[]): boolean {
 
 /** `below` and `above` are the forecasts that determine the ends of the range. */
 interface Range extends Pick<Spread, "low" | "high"> {
-  readonly below: Forecast;
-  readonly above: Forecast;
+  readonly below: Spread;
+  readonly above: Spread;
   readonly noise: number;
 }
 
@@ -190,8 +185,8 @@ function rangeAt(index: number, baseline: Baseline, { inverse, minNoise, minRati
 function judge(index: number, value: number, baseline: Baseline, scale: Scale): Outlier | undefined {
   const { low, high, below, above, noise } = rangeAt(index, baseline, scale);
   if (value >= low && value <= high) return undefined;
-  const [direction, bound, { typical, basis }] =
+  const [direction, bound, { typical }] =
     value > high ? (["up", high, above] as const) : (["down", low, below] as const);
   const excess = Math.abs(scale.forward(value) - scale.forward(bound)) / noise;
-  return { index, value, direction, excess, low, high, typical: scale.inverse(typical), basis };
+  return { index, value, direction, excess, low, high, typical: scale.inverse(typical) };
 }

@@ -3,8 +3,9 @@
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { Spread } from "../series/baseline.js";
-import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
+import { type Buckets, bucketsOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
 import type { Histogram } from "../series/find-onset.js";
+import { countsOf, rowsByBucket } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
 import { withoutStrays } from "../strays.js";
 import { canJudge, type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
@@ -23,7 +24,7 @@ export interface LogSeries extends Pick<Buckets, "startMs" | "stepMs"> {
 }
 
 /** Counts are per minute. */
-export type TrafficAnomaly = Omit<Deviation, "detectedMs" | "basis">;
+export type TrafficAnomaly = Omit<Deviation, "detectedMs">;
 
 /** The percentile of fewer durations is mostly noise. */
 const MIN_DURATIONS = 20;
@@ -49,10 +50,10 @@ export function trustedSpan({ rows }: ResultTable): LogSpan | undefined {
 
 export function seriesOf(table: ResultTable, span: LogSpan): LogSeries {
   const buckets = bucketsOf(span);
-  const column = (index: number): number[] => columnOf(table, index, buckets);
-  const durations = column(4);
-  const latency = column(5).map((value, index) => ((durations[index] ?? 0) < MIN_DURATIONS ? null : value));
-  return { startMs: buckets.startMs, stepMs: buckets.stepMs, records: column(1), latency };
+  const rows = rowsByBucket(table.rows, buckets);
+  const durations = countsOf(rows, 4);
+  const latency = countsOf(rows, 5).map((value, index) => ((durations[index] ?? 0) < MIN_DURATIONS ? null : value));
+  return { startMs: buckets.startMs, stepMs: buckets.stepMs, records: countsOf(rows, 1), latency };
 }
 
 /** Returns the latest rise and the latest drop of the traffic that last until `sinceMs` or later. */

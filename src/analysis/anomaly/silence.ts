@@ -7,9 +7,10 @@ import { sqlString } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { Spread } from "../series/baseline.js";
-import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
+import { type Buckets, bucketsOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
 import { MAX_PARTS, type SilenceScope } from "../series/origins-query.js";
 import { fraction, sum } from "../series/statistics.js";
+import { countsOf, rowsByBucket } from "../series/timeline.js";
 import { findAnomalies } from "./detector.js";
 
 export interface SilentOrigin {
@@ -67,16 +68,17 @@ export function silenceCheck(origins: ResultTable, scope: SilenceScope): Silence
   const { startMs, stepMs } = buckets;
   const aggregates = suspects.map((origin) => `count_if(${conditionOf(origin, scope)})`).join(", ");
   const silentIn = (table: ResultTable): readonly SilentOrigin[] => {
+    const rows = rowsByBucket(table.rows, buckets);
     const reported = new Set<Part>();
     return suspects.flatMap((origin, index) => {
       if (origin.parts.every((part) => reported.has(part))) return [];
-      const matches = columnOf(table, index + 2, buckets);
+      const matches = countsOf(rows, index + 2);
       const expected = expectedRate(origin, matches, buckets);
       if (expected === undefined) return [];
       for (const part of origin.parts) reported.add(part);
       const { field, value, machine, lastMs } = origin;
       const active = [matches.findIndex(Boolean), matches.findLastIndex(Boolean) + 1] as const;
-      const share = fraction(sum(matches), sum(columnOf(table, 1, buckets).slice(...active)));
+      const share = fraction(sum(matches), sum(countsOf(rows, 1).slice(...active)));
       const [condition, histogram] = [conditionOf(origin, scope), { startMs, stepMs, matches }];
       const lastFile = origin.parts.reduce((last, part) => (part.lastMs > last.lastMs ? part : last));
       return { field, value, machine, lastMs, lastFile, share, expected, condition, histogram };

@@ -19,10 +19,8 @@ const SOLE_SHARE = 0.9;
 
 /** Its record is an early, slow one. */
 export interface SlowedLog extends Step {
-  /** The medians before the onset, which is 0 without records, and of the slow records. */
+  /** The median before the onset, which is 0 without records. */
   readonly usualMs: number;
-  readonly slowMs: number;
-  readonly count: number;
 }
 
 const countOf = (some: readonly Timed[]): number => sum(some.map(({ count }) => count));
@@ -63,7 +61,7 @@ function slowdownOf(
   const observation = hasUsual
     ? `${took} instead of ${msText(usualMs)}`
     : `${took}, such as ${quoted(typical.message)}`;
-  return { ...typical, instance: isSole ? instance : undefined, usualMs, slowMs, count, observation };
+  return { ...typical, instance: isSole ? instance : undefined, usualMs, observation };
 }
 
 /** A size class has one significant digit. */

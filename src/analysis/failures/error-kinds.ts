@@ -18,14 +18,12 @@ import { hullOf } from "../series/time-windows.js";
 import { MAX_KINDS, type Timeline, textOf } from "../series/timeline.js";
 import type { Services, Writer } from "./services.js";
 
-/** The writer and the message are those of the first error. */
+/** The writer is that of the first error. */
 export interface ErrorKind extends Writer, LogSpan {
   /** The identity: the signature of an exception, or else the pattern of the message. */
   readonly pattern: string;
   /** The type of the root cause, if the errors have a stack trace. */
   readonly exception: string | undefined;
-  /** The root cause, as in `KeyError: 'currency'`, or else the first line of the record's message. */
-  readonly message: string;
   readonly count: number;
   /** Set if the kind has only one of the messages of a signature. `pattern` then names both. */
   readonly error?: ThrownError;
@@ -82,13 +80,11 @@ export function scopeOfKind({ pattern, error }: ErrorKind, { kinds = [] }: Timel
 }
 
 function kindOfRow(row: readonly Value[], services: Services): ErrorKind {
-  const [identity, count, first, last, text, thrownText] = row.slice(3);
-  const [pattern, thrown] = [String(identity), textOf(thrownText)];
-  const exception = thrown === null ? undefined : typeOfSignature(pattern);
-  const [line = ""] = String(text).split("\n", 1);
-  const message = exception === undefined ? line.trim() : [exception, thrown].filter(Boolean).join(": ");
+  const [identity, count, first, last, , thrown] = row.slice(3);
+  const pattern = String(identity);
+  const exception = textOf(thrown) === null ? undefined : typeOfSignature(pattern);
   const times = { firstMs: msOf(first), lastMs: msOf(last) };
-  return { ...services.writerOf(row), pattern, exception, message, count: Number(count), ...times };
+  return { ...services.writerOf(row), pattern, exception, count: Number(count), ...times };
 }
 
 function combined(parts: readonly ErrorKind[]): readonly ErrorKind[] {

@@ -5,7 +5,7 @@ import { DAY_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { type LogSpan, whereClause } from "../series/buckets.js";
 import type { Dimension, FieldValue } from "../series/dimensions.js";
-import { dispersionOf, fraction, rangeSums } from "../series/statistics.js";
+import { dispersionOf, fraction, RangeSums } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
 import { bucketSql, type Grid, indexAt, type Timeline } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
@@ -35,7 +35,7 @@ export const activitySql = ({ sql }: Dimension, { stepMs }: Grid, where: string 
 
 /** Takes the result of {@link activitySql}. */
 export function findGaps(dimension: Dimension, { rows }: ResultTable, timeline: Timeline): readonly Gap[] {
-  const records = rangeSums(timeline.records);
+  const records = new RangeSums(timeline.records);
   return [...groupBy(rows.length > MAX_ROWS ? [] : rows, ([name]) => String(name))].flatMap(([value, own]) => {
     const buckets = own.map(([, bucket, count, first, last]) => {
       return { index: indexAt(timeline, msOf(bucket)), count: Number(count), firstMs: msOf(first), lastMs: msOf(last) };
@@ -52,7 +52,7 @@ interface Activity extends LogSpan {
 
 function gapsOf(
   buckets: readonly Activity[],
-  records: ReturnType<typeof rangeSums>,
+  records: RangeSums,
   { stepMs }: Grid,
 ): readonly Omit<Gap, keyof FieldValue>[] {
   const lengthsMs = buckets.map(({ firstMs }, at) => firstMs - (buckets[at - 1]?.lastMs ?? firstMs));
@@ -62,9 +62,9 @@ function gapsOf(
     if (lengthsMs.filter((other) => 3 * other >= lengthMs).length > MAX_SIMILAR_GAPS) return [];
     const before = buckets.slice(Math.max(0, at - NEAR_BUCKETS), at);
     const [from, own] = [before[0]?.index ?? 0, before.reduce((total, { count }) => total + count, 0)];
-    const [perBucket, all] = [own / (last.index + 1 - from), records(from, last.index + 1)];
+    const [perBucket, all] = [own / (last.index + 1 - from), records.of(from, last.index + 1)];
     // If the other machines were quiet too, there was nothing to log.
-    const byOthers = fraction(own, all - own) * records(last.index + 1, next.index);
+    const byOthers = fraction(own, all - own) * records.of(last.index + 1, next.index);
     const missing = Math.min((perBucket * lengthMs) / stepMs, byOthers);
     if (missing < MIN_MISSING * dispersionOf(before.map(({ count }) => count))) return [];
     return {

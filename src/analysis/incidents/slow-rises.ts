@@ -1,7 +1,7 @@
 /** Finds the periods in which requests were slow, each with the threshold at which its rise is clearest. */
 
 import { findRises, type Rise } from "../series/find-onset.js";
-import { fraction, rangeSums, sum } from "../series/statistics.js";
+import { fraction, RangeSums, sum } from "../series/statistics.js";
 import { overlaps } from "../series/time-windows.js";
 import { CLASSES_PER_DOUBLING, type Grid, indexAt, type SizeClasses } from "../series/timeline.js";
 
@@ -53,23 +53,25 @@ export function findSlowRises(
 ): readonly (SlowRequests & { readonly rise: Rise })[] {
   const thresholds = thresholdsOf(buckets);
   const all = thresholds.at(-1)?.matches ?? [];
-  const requests = rangeSums(all);
+  const requests = new RangeSums(all);
   const first = Math.max(0, all.findIndex(Boolean));
   const baseline = first + Math.ceil((all.length - first) / BASELINE_PARTS);
   const found = thresholds.flatMap(({ size, thresholdMs, matches }) => {
     // If most requests have always been above a threshold, their share cannot grow much.
-    const isUsual = 3 * sum(matches.slice(0, baseline)) > 2 * requests(0, baseline);
+    const isUsual = 3 * sum(matches.slice(0, baseline)) > 2 * requests.of(0, baseline);
     if (thresholdMs < minMs || isUsual) return [];
     const traffic = all.map((count, index) => count - (matches[index] ?? 0));
-    const halfAsSlow = rangeSums(thresholds.findLast((one) => one.size >= size - CLASSES_PER_DOUBLING)?.matches ?? []);
+    const halfAsSlow = new RangeSums(
+      thresholds.findLast((one) => one.size >= size - CLASSES_PER_DOUBLING)?.matches ?? [],
+    );
     const startMs = grid.startMs + first * grid.stepMs;
     return findRises({ ...grid, startMs, matches: matches.slice(first), traffic: traffic.slice(first) }).flatMap(
       (rise) => {
         const [from, until] = [indexAt(grid, rise.fromMs), indexAt(grid, rise.untilMs)];
         // Under daily load, a slight shift can multiply a tail. So some quantile must have doubled.
         const hasDoubled =
-          fraction(rise.matches, requests(from, until)) > fraction(halfAsSlow(0, from), requests(0, from));
-        return hasDoubled && requests(0, from) >= MIN_EARLIER_REQUESTS ? { thresholdMs, matches, rise } : [];
+          fraction(rise.matches, requests.of(from, until)) > fraction(halfAsSlow.of(0, from), requests.of(0, from));
+        return hasDoubled && requests.of(0, from) >= MIN_EARLIER_REQUESTS ? { thresholdMs, matches, rise } : [];
       },
     );
   });

@@ -9,7 +9,7 @@ import { MINUTE_MS } from "../../base/time-units.js";
 import { spanTree } from "../chain/span-tree.js";
 import { type Charge, hasSpans, MAX_SPANS, readSpans, traceSampleSql, tracesIn } from "../chain/spans.js";
 import { valueSql } from "../series/dimensions.js";
-import { rangeSums } from "../series/statistics.js";
+import { RangeSums } from "../series/statistics.js";
 import { overlaps, ratesIn } from "../series/time-windows.js";
 import { endOf, indexAt } from "../series/timeline.js";
 import { countSeries, type Detector } from "./detector.js";
@@ -69,14 +69,14 @@ export const slowedSpans: Detector = async (survey, earlier) => {
 function clearestShift(charges: readonly Charge[]): Shift | undefined {
   const sample = [...groupBy(charges, ({ span }) => span.trace).values()].map(([first]) => first);
   const logarithms = sample.map(({ ms }) => Math.log(1 + ms));
-  const [total, squares] = [rangeSums(logarithms), rangeSums(logarithms.map((value) => value ** 2))];
+  const [total, squares] = [new RangeSums(logarithms), new RangeSums(logarithms.map((value) => value ** 2))];
   const { length } = sample;
   let best = { at: 0, sigmas: MIN_SIGMAS };
   for (let at = MIN_TRACES; at <= length - MIN_TRACES; at++) {
-    const [before, after] = [total(0, at) / at, total(at, length) / (length - at)];
-    const variance = (squares(0, length) - at * before ** 2 - (length - at) * after ** 2) / (length - 2);
+    const [before, after] = [total.of(0, at) / at, total.of(at, length) / (length - at)];
+    const variance = (squares.of(0, length) - at * before ** 2 - (length - at) * after ** 2) / (length - 2);
     const sigmas = (after - before) / Math.sqrt(Math.max(MIN_SPREAD ** 2, variance) * (1 / at + 1 / (length - at)));
-    const lasts = 2 * total(length - MIN_TRACES, length) > MIN_TRACES * (before + after);
+    const lasts = 2 * total.of(length - MIN_TRACES, length) > MIN_TRACES * (before + after);
     const isLarge = after - before >= Math.log(MIN_GROWTH) && after >= Math.log(MIN_SLOW_MS);
     if (lasts && isLarge && sigmas > best.sigmas) best = { at, sigmas };
   }

@@ -25,8 +25,6 @@ export interface PatternRequest {
   readonly untilMs?: number | undefined;
   /** A SQL condition. Other records are ignored. */
   readonly where?: string | undefined;
-  /** How long before `sinceMs` a pattern must have been absent to be new. The default is 24 hours. */
-  readonly lookBackMs?: number | undefined;
   /** Gives the same exception with the same message one entry, instead of one for each template of its records. */
   readonly mergesExceptions?: boolean | undefined;
   /** The length of `counts`. The default is 12. */
@@ -52,14 +50,16 @@ export interface PatternResult {
   readonly includesUnparsed: boolean;
 }
 
+/** How long before `sinceMs` a pattern must have been absent to be new. */
+const LOOK_BACK_MS = DAY_MS;
 const DEFAULT_BUCKETS = 12;
 const MAX_RAW_LENGTH = 1000;
 const SEVERITIES: readonly (string | null)[] = ["fatal", "error", "warn"];
 
 /** Takes two scans, and up to four more if masking leaves too many patterns. Throws what `run` throws. */
 export async function findPatterns(run: RunQuery, request: PatternRequest): Promise<PatternResult> {
-  const { sinceMs, untilMs, where, mergesExceptions = false, lookBackMs = DAY_MS } = request;
-  const range = definedOnly({ sinceMs: sinceMs === undefined ? undefined : sinceMs - lookBackMs, untilMs });
+  const { sinceMs, untilMs, where, mergesExceptions = false } = request;
+  const range = definedOnly({ sinceMs: sinceMs === undefined ? undefined : sinceMs - LOOK_BACK_MS, untilMs });
   const history = await readHistory(run, range);
   const timeline = timelineOf(history, request);
   const includesUnparsed = history.unparsed > 0 && sinceMs === undefined && untilMs === undefined;

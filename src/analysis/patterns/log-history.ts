@@ -4,6 +4,7 @@ import { firstWordOf } from "../../base/rotated-names.js";
 import { DAY_MS } from "../../base/time-units.js";
 import type { Value } from "../../job/result.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
+import type { LogSpan } from "../series/buckets.js";
 import { withoutStrays } from "../strays.js";
 
 /** A pattern that first appears after this share of the time is new. */
@@ -14,17 +15,11 @@ const MAX_CHANCE = 0.001;
 /** About 11 years. Only a log with arbitrary timestamps has more. */
 const MAX_HOURS = 100_000;
 
-/** Both ends are inclusive, in milliseconds since 1970 UTC. */
-interface Span {
-  readonly firstMs: number;
-  readonly lastMs: number;
-}
-
 export interface LogHistory {
   /** Excludes stray timestamps. Undefined if no record has a timestamp. */
-  readonly span: Span | undefined;
+  readonly span: LogSpan | undefined;
   /** The part of each clock hour that has records. Measuring time by these ignores gaps. */
-  readonly hours: readonly Span[];
+  readonly hours: readonly LogSpan[];
   /** The first time of each log, by {@link logNameOf}. */
   readonly startsMs: ReadonlyMap<string, number>;
   readonly unparsed: number;
@@ -37,7 +32,7 @@ function logNameOf(node: Value | undefined, file: string): string {
   return `${node}\0${directory}\0${firstWordOf(file.slice(nameStart))}`;
 }
 
-const spanOf = ([first, last]: readonly Value[]): Span => ({ firstMs: Number(first), lastMs: Number(last) });
+const spanOf = ([first, last]: readonly Value[]): LogSpan => ({ firstMs: Number(first), lastMs: Number(last) });
 
 export async function readHistory(run: RunQuery, range: Omit<AnalysisRequest, "sql">): Promise<LogHistory> {
   const bounds = "epoch_ms(min(_time)), epoch_ms(max(_time))";

@@ -3,11 +3,12 @@
  * is compressed or has ended earlier, as that of a replaced backend has, needs a scan for a window of time that it shares with the rest.
  */
 
-import { getOrCreate } from "../../base/get-or-create.js";
+import { groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { Seek } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
+import type { LogSpan } from "../series/buckets.js";
 import { sum } from "../series/statistics.js";
 import { findRepetition, type Repetition } from "./repeated-requests.js";
 import { accessLogOf, logKey, type SampledLog, sampledBytes, sampledLogsOf, sampleSql } from "./sampled-requests.js";
@@ -23,13 +24,7 @@ export interface ComparedLogs {
   readonly scans: { readonly seek?: Seek } | undefined;
 }
 
-/** Times are in Unix milliseconds, and inclusive. */
-interface Window {
-  readonly firstMs: number;
-  readonly lastMs: number;
-}
-
-interface Span extends Window {
+interface Span extends LogSpan {
   readonly requests: number;
 }
 
@@ -52,19 +47,18 @@ const spanOfSample = ({ requests }: SampledLog): Span =>
 
 /** Takes the result of {@link SPANS_SQL}. */
 function spansOfLogs({ rows }: ResultTable): readonly Span[] {
-  const byLog = new Map<string, Span[]>();
-  for (const [node, file, count, first, last] of rows) {
-    const span = { requests: Number(count), firstMs: msOf(first), lastMs: msOf(last) };
-    getOrCreate(byLog, logKey(accessLogOf(node, file)), () => []).push(span);
-  }
-  return [...byLog.values()].map(joined);
+  return groupsOf(rows, ([node, file]) => logKey(accessLogOf(node, file))).map((files) =>
+    joined(
+      files.map(([, , count, first, last]) => ({ requests: Number(count), firstMs: msOf(first), lastMs: msOf(last) })),
+    ),
+  );
 }
 
 /** Returns few windows such that each of the `wanted` logs has one. The rates of `all` logs determine their length. */
-function windowsFor(wanted: readonly Span[], all: readonly Span[]): readonly Window[] {
+function windowsFor(wanted: readonly Span[], all: readonly Span[]): readonly LogSpan[] {
   const perMs = sum(all.map(({ requests, firstMs, lastMs }) => requests / Math.max(1000, lastMs - firstMs)));
   const lengthMs = Math.max(MIN_WINDOW_MS, Math.floor(WINDOW_REQUESTS / Math.min(wanted.length, MAX_WINDOWS) / perMs));
-  const windows: Window[] = [];
+  const windows: LogSpan[] = [];
   for (const { firstMs, lastMs } of wanted.toSorted((left, right) => left.lastMs - right.lastMs)) {
     const previous = windows.at(-1);
     const sharedMs = previous === undefined ? -1 : previous.lastMs - Math.max(previous.firstMs, firstMs);
@@ -74,9 +68,9 @@ function windowsFor(wanted: readonly Span[], all: readonly Span[]): readonly Win
 }
 
 /** Returns the logs of each window. A URL that is rare in one need not be rare in all, so they are compared separately. */
-async function samplesIn(logs: ComparedLogs, windows: readonly Window[]): Promise<readonly (readonly SampledLog[])[]> {
+async function samplesIn(logs: ComparedLogs, windows: readonly LogSpan[]): Promise<readonly (readonly SampledLog[])[]> {
   if (windows.length === 0) return [];
-  const between = ({ firstMs, lastMs }: Window): string => `_time BETWEEN ${sqlTime(firstMs)} AND ${sqlTime(lastMs)}`;
+  const between = ({ firstMs, lastMs }: LogSpan): string => `_time BETWEEN ${sqlTime(firstMs)} AND ${sqlTime(lastMs)}`;
   const whole = joined(windows.map((window) => ({ ...window, requests: 0 })));
   const sql = sampleSql(logs.fields, `${between(whole)} AND (${windows.map(between).join(" OR ")})`);
   const sampled = sampledLogsOf((await logs.query({ sql, seek: { sinceMs: whole.firstMs } })).table);
@@ -105,7 +99,7 @@ export async function compareLogs(logs: ComparedLogs): Promise<Repetition | unde
   const { query, fields, count, isExact, scans } = logs;
   const { table } = await query({ sql: sampleSql(fields), seek: { newestBytes: sampledBytes(count) } });
   const ends = sampledLogsOf(table);
-  const windowsToScan = async (): Promise<readonly Window[]> => {
+  const windowsToScan = async (): Promise<readonly LogSpan[]> => {
     if (ends.length < (isExact ? count : 2)) {
       const spans = spansOfLogs((await query({ sql: SPANS_SQL, ...scans })).table);
       return spans.length < 2 ? [] : windowsFor(spans, spans);

@@ -5,6 +5,7 @@ import { msOf } from "../../base/time-units.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import { ticksFrom } from "../../job/late-records.js";
 import type { ResultTable } from "../../job/result.js";
+import { RangeSums } from "../series/statistics.js";
 
 /** Sums the buckets that start in a half-open range of Unix milliseconds. */
 export type RangeCounter = (fromMs: number, untilMs: number) => number;
@@ -12,10 +13,9 @@ export type RangeCounter = (fromMs: number, untilMs: number) => number;
 /** Each row has the start of a bucket, and then counts. The rows must be sorted. */
 export function rangeCounter(rows: ResultTable["rows"], column: number): RangeCounter {
   const startsMs = rows.map(([start]) => msOf(start));
-  let total = 0;
-  const totals = [0, ...rows.map((row) => (total += Number(row[column] ?? 0)))];
-  const totalBefore = (ms: number): number => totals[countBefore(startsMs, (startMs) => startMs < ms)] ?? 0;
-  return (fromMs, untilMs) => totalBefore(untilMs) - totalBefore(fromMs);
+  const sums = new RangeSums(rows.map((row) => Number(row[column] ?? 0)));
+  const indexOf = (ms: number): number => countBefore(startsMs, (startMs) => startMs < ms);
+  return (fromMs, untilMs) => sums.of(indexOf(fromMs), indexOf(untilMs));
 }
 
 /** How much of the time before a tick no earlier tick has read. */

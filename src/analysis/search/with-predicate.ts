@@ -11,18 +11,9 @@ export async function searchScopeOf(
   { fields, traits, paths }: Logs,
   searches: readonly Search[],
 ): Promise<SearchScope> {
-  const { hasNodes, hasContainerText, hasTemplates, hasHeaders, hasStructuredLog, hasOneFormat } = traits;
-  const scope = {
-    hasNodes,
-    hasContainerText,
-    hasTemplates,
-    hasHeaders,
-    hasStructuredLog,
-    hasOneFormat,
-    columns: fields,
-  };
+  const scope = { ...traits, columns: fields };
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
-  if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
+  if (traits.hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;
   const { machineOf } = await import("../series/dimensions.js");
   return { ...scope, machine: machineOf(paths.map((path) => ({ node: null, path })))?.sql };

@@ -2,23 +2,15 @@
 
 import { DAY_MS } from "../../base/time-units.js";
 
-/** Which part of the past is closest to a value. */
-export type Basis = "recent" | "day" | "week";
-
 export interface Spread {
   readonly low: number;
   readonly typical: number;
   readonly high: number;
 }
 
-/** A prediction on the scale of the series, before noise is added. */
-export interface Forecast extends Spread {
-  readonly basis: Basis;
-}
-
 const CYCLES = [
-  { basis: "day", lengthMs: DAY_MS, repeats: 7 },
-  { basis: "week", lengthMs: 7 * DAY_MS, repeats: 4 },
+  { lengthMs: DAY_MS, repeats: 7 },
+  { lengthMs: 7 * DAY_MS, repeats: 4 },
 ] as const;
 /** A daily job may run this much earlier or later than it did before. */
 const JITTER_MS = 10 * 60_000;
@@ -75,22 +67,17 @@ export class Baseline {
     this.#noise = Math.max(...NORMAL_QUANTILES.map(([rank, normal]) => quantile(residuals, rank) / normal));
   }
 
-  /** Returns the predictions for a bucket. A value is normal if it fits any of them, or lies between them. */
-  forecasts(index: number): readonly Forecast[] {
+  /** Returns the predictions for a bucket, before noise is added. A value is normal if it fits any, or lies between them. */
+  forecasts(index: number): readonly Spread[] {
     const level = this.#recentLevel;
     const cycles = CYCLES.flatMap((cycle) => this.#cycleForecast(index, cycle) ?? []);
     const latest = median(this.#normal.slice(-LATEST_BUCKETS));
-    const recent: Forecast = {
-      basis: "recent",
-      low: Math.min(level, latest),
-      typical: latest,
-      high: Math.max(level, latest),
-    };
+    const recent = { low: Math.min(level, latest), typical: latest, high: Math.max(level, latest) };
     // Once both cycles are known, the recent level no longer excuses a slow drift.
     return cycles.length === CYCLES.length ? cycles : [recent, ...cycles];
   }
 
-  #cycleForecast(index: number, { basis, lengthMs, repeats }: (typeof CYCLES)[number]): Forecast | undefined {
+  #cycleForecast(index: number, { lengthMs, repeats }: (typeof CYCLES)[number]): Spread | undefined {
     if (lengthMs < this.#stepMs) return undefined;
     const earlier: Spread[] = [];
     for (let repeat = 1; repeat <= repeats; repeat++) {
@@ -99,7 +86,7 @@ export class Baseline {
     }
     if (earlier.length === 0) return undefined;
     const medianOf = (key: keyof Spread): number => median(earlier.map((spread) => spread[key]));
-    return { basis, low: medianOf("low"), typical: medianOf("typical"), high: medianOf("high") };
+    return { low: medianOf("low"), typical: medianOf("typical"), high: medianOf("high") };
   }
 }
 

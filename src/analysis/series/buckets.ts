@@ -1,8 +1,7 @@
 /** Divides the time range of a log into the buckets of a series. */
 
 import { sqlBucket } from "../../base/sql-text.js";
-import { DAY_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
-import type { ResultTable } from "../../job/result.js";
+import { DAY_MS, MINUTE_MS } from "../../base/time-units.js";
 import type { Spread } from "./baseline.js";
 
 /** The times of the first and last record, in milliseconds since 1970 UTC. */
@@ -14,7 +13,7 @@ export interface LogSpan {
 export interface Buckets {
   readonly startMs: number;
   readonly stepMs: number;
-  readonly count: number;
+  readonly length: number;
   /** SQL for the start of a record's bucket. */
   readonly sql: string;
   /** Excludes records that are too old to learn from. Undefined if there are none. */
@@ -37,20 +36,10 @@ export function bucketsOf({ firstMs, lastMs }: LogSpan): Buckets {
   return {
     startMs,
     stepMs,
-    count: Math.floor((lastMs - startMs) / stepMs) + 1,
+    length: Math.floor((lastMs - startMs) / stepMs) + 1,
     sql: sqlBucket(stepMs / 1000),
     condition: firstMs < oldestMs ? `_time >= '${new Date(oldestMs).toISOString()}'` : undefined,
   };
-}
-
-/** Returns a column of a result with one value per bucket, and 0 for NULL. The first column is {@link Buckets.sql}. */
-export function columnOf({ rows }: ResultTable, column: number, { startMs, stepMs, count }: Buckets): number[] {
-  const values = new Array<number>(count).fill(0);
-  for (const row of rows) {
-    const index = (msOf(row[0]) - startMs) / stepMs;
-    if (row[0] !== null && index >= 0 && index < count) values[index] = Number(row[column] ?? 0);
-  }
-  return values;
 }
 
 /** Adds up every `width` counts, such that one of the sums starts at the index `boundary`. Omits partial sums. */

@@ -3,7 +3,7 @@
 import { DAY_MS, MINUTE_MS } from "../../base/time-units.js";
 import { burstsOf, isOrdinary } from "./bursts.js";
 import { type Episode, findEpisodes, type Histogram } from "./episodes.js";
-import { rangeSums } from "./statistics.js";
+import { RangeSums } from "./statistics.js";
 import type { TimeWindow } from "./why-model.js";
 
 export type { Histogram } from "./episodes.js";
@@ -46,12 +46,12 @@ export const excessMatches = ({ matches, usualPerMinute, fromMs, untilMs }: Rise
  */
 export function findRises(histogram: Histogram): readonly Rise[] {
   const { startMs, stepMs, matches } = histogram;
-  const matchesIn = rangeSums(matches);
+  const matchSums = new RangeSums(matches);
   const join = (first: Episode, last: Episode): Episode => ({
     ...first,
     until: last.until,
     isOngoing: last.isOngoing,
-    matches: matchesIn(first.from, last.until),
+    matches: matchSums.of(first.from, last.until),
     score: first.score + last.score,
   });
   const episodes = joinFlapping(joinAdjacent(findEpisodes(histogram), join), join);
@@ -59,12 +59,12 @@ export function findRises(histogram: Histogram): readonly Rise[] {
   const unusual = episodes.filter(
     (episode) =>
       comparableTo(episode, episodes).length <= USUAL_EPISODES &&
-      !recursDaily(episode, histogram, matchesIn) &&
+      !recursDaily(episode, histogram, matchSums) &&
       !isOrdinary(matches, episode, bursts),
   );
   return unusual.map(({ from, isOngoing, usual, score, ...episode }) => {
     const until = isOngoing ? matches.length : episode.until;
-    const count = matchesIn(from, until);
+    const count = matchSums.of(from, until);
     return {
       fromMs: startMs + from * stepMs,
       untilMs: startMs + until * stepMs,
@@ -87,9 +87,9 @@ export function isUsualIn(total: Histogram, rise: Rise, matches: readonly number
   const until = Math.min((rise.untilMs - startMs) / stepMs, matches.findLastIndex(Boolean) + 1);
   const episode = { ...rise, from, until, usual: (rise.usualPerMinute * stepMs) / MINUTE_MS };
   if (isOrdinary(matches, episode, burstsOf(total))) return true;
-  const totalIn = rangeSums(total.matches);
-  const whole = { ...episode, matches: totalIn(from, until), usual: totalIn(0, from) / from };
-  return 2 * rise.matches > whole.matches && recursDaily(whole, total, totalIn);
+  const totalSums = new RangeSums(total.matches);
+  const whole = { ...episode, matches: totalSums.of(from, until), usual: totalSums.of(0, from) / from };
+  return 2 * rise.matches > whole.matches && recursDaily(whole, total, totalSums);
 }
 
 type Join = (first: Episode, last: Episode) => Episode;
@@ -127,11 +127,7 @@ function joinFlapping(episodes: readonly Episode[], join: Join): readonly Episod
 }
 
 /** Whether at least half of the other days within a week, or the same day a week earlier, have a similar count then. */
-function recursDaily(
-  episode: Episode,
-  { stepMs, matches }: Histogram,
-  matchesIn: ReturnType<typeof rangeSums>,
-): boolean {
+function recursDaily(episode: Episode, { stepMs, matches }: Histogram, matchSums: RangeSums): boolean {
   const [day, jitter] = [Math.round(DAY_MS / stepMs), Math.round(JITTER_MS / stepMs)];
   const { from, until, usual } = episode;
   if (until - from >= day) return false;
@@ -141,7 +137,7 @@ function recursDaily(
     (inRange(until + days * day) - inRange(from + days * day)) / (until - from);
   const recurs = (days: number): boolean => {
     const [start, end] = [inRange(from + days * day - jitter), inRange(until + days * day + jitter)];
-    return matchesIn(start, end) - usual * (end - start) >= (coverage(days) * excessOf(episode)) / 2;
+    return matchSums.of(start, end) - usual * (end - start) >= (coverage(days) * excessOf(episode)) / 2;
   };
   const days = [-7, -6, -5, -4, -3, -2, -1, 1, 2, 3, 4, 5, 6, 7].filter((offset) => coverage(offset) >= 0.5);
   return days.length > 0 && (2 * days.filter(recurs).length >= days.length || (days.includes(-7) && recurs(-7)));

@@ -20,13 +20,7 @@ export function proportionEvidence([count, total]: Proportion, [otherCount, othe
   return binomialEvidence(count, total, pooled) + binomialEvidence(otherTotal - otherCount, otherTotal, 1 - pooled);
 }
 
-/** Returns a function that sums `values` from one index up to another in constant time. Indexes are clamped. */
-export function rangeSums(values: readonly number[]): (from: number, until: number) => number {
-  const sums = new RangeSums(values);
-  return (from, until) => sums.of(from, until);
-}
-
-/** Like {@link rangeSums}, for inner loops. A method can be inlined, unlike one of many closures. */
+/** Sums `values` from one index up to another in constant time. Indexes are clamped. */
 export class RangeSums {
   readonly #sums: Float64Array;
 

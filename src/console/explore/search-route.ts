@@ -22,7 +22,7 @@ import { type Emit, eventRoute, LIGHT_PAGE } from "../../service/route.js";
 import { countLines } from "./counts.js";
 import { type FacetColumn, facetColumns } from "./facet-columns.js";
 import { coverageOf, pageOfLines, previewOfLines, tableFields } from "./lines.js";
-import type { Counts, Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
+import type { Counts, CountsEvent, Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
 import { withRange } from "./resolve-range.js";
 import { gridOf } from "./time-grid.js";
 
@@ -124,7 +124,12 @@ async function emitCounts(
   emit: Emit<SearchEvent>,
 ): Promise<Counts> {
   const { snapshot, request } = query;
-  const identity = IDENTITY_SQL;
+  const eventOf = (
+    counts: Counts,
+    { coverage, predicate }: Pick<MatchQuery, "coverage" | "predicate">,
+  ): CountsEvent => {
+    return { type: "counts", counts, coverage: coverageOf(coverage), condition: predicate, identity: IDENTITY_SQL };
+  };
   if (span !== null && bytes > LARGE_BYTES) {
     const { startMs, stepMs, buckets } = gridOf(span);
     const first = Math.max(2, Math.floor((buckets * LARGE_BYTES) / GROWTH / bytes));
@@ -132,26 +137,15 @@ async function emitCounts(
     for (let count = first; count * 2 < buckets; count *= GROWTH) {
       const partialSinceMs = startMs + (buckets - count) * stepMs;
       const part = new MatchQuery(snapshot, { ...request, sinceMs: partialSinceMs, untilMs: span.untilMs });
-      const counts = { ...(await countLines(part, span, columns)), partialSinceMs };
-      await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate, identity });
+      await emit(eventOf({ ...(await countLines(part, span, columns)), partialSinceMs }, part));
     }
   }
   const counts = await countLines(query, span, columns, (arrived) => {
-    void emit({
-      type: "preview",
-      of: {
-        type: "counts",
-        counts: arrived,
-        coverage: coverageOf(query.coverage),
-        condition: query.predicate,
-        identity,
-      },
-    });
+    void emit({ type: "preview", of: eventOf(arrived, query) });
   });
   const advice = await fieldNotes({ ...request, snapshot }, request.search, counts.lines > 0);
   const notes = [...query.coverage.notes, ...advice];
-  const coverage = coverageOf({ ...query.coverage, notes });
-  await emit({ type: "counts", counts, coverage, condition: query.predicate, identity });
+  await emit(eventOf(counts, { coverage: { ...query.coverage, notes }, predicate: query.predicate }));
   return counts;
 }
 
