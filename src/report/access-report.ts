@@ -7,7 +7,7 @@
 import { runNamed } from "../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
 import { assert } from "../base/assert.js";
-import { type AnswerRow, rowsOf } from "./answer-rows.js";
+import { type AnswerRow, rowsOf, totalOf } from "./answer-rows.js";
 import type { ReportAnalysis } from "./report-analysis.js";
 import type { AccessReport, Panel, PanelRow } from "./report-model.js";
 import { type QueryName, type QueryParameters, reportQueries } from "./report-queries.js";
@@ -59,17 +59,16 @@ function shapeReport(answers: Answers, options: ReportOptions): Omit<AccessRepor
   const { table } = answerOf(answers, "hours");
   const rows = rowsOf(table);
   const hours = rows.flatMap((row) => hourOf(row) ?? []);
-  const total = (column: string): number => rows.reduce((sum, row) => sum + row.number(column), 0);
-  const requests = total("hits");
+  const requests = totalOf(rows, "hits");
   /** Counts distinct values, excluding the NULL group. */
   const distinct = (name: QueryName, present: number): number =>
     answerOf(answers, name).groups - (present < requests ? 1 : 0);
-  const hosts = distinct("hosts", total("with_host"));
-  const urls = distinct("urls", total("with_url"));
+  const hosts = distinct("hosts", totalOf(rows, "with_host"));
+  const urls = distinct("urls", totalOf(rows, "with_url"));
   const { isAnonymous = false } = options;
   const statuses = rowsOf(answerOf(answers, "status").table).map((row) => panelRow(row, requests));
   const hasAgents = options.fields.has("user_agent");
-  const sites = referrers(answers, { top: options.top, requests, parts: total("parts") });
+  const sites = referrers(answers, { top: options.top, requests, parts: totalOf(rows, "parts") });
   const visitorRows = rowsOf(answerOf(answers, "visitors").table);
   const visitors = visitorFigures(visitorRows, { top: options.top, requests, hasAgents });
   const ranking = (name: QueryName, id: Panel["id"], title: string, count?: number): readonly Panel[] => {
@@ -90,8 +89,8 @@ function shapeReport(answers: Answers, options: ReportOptions): Omit<AccessRepor
       timed: hours.reduce((sum, { hits }) => sum + hits, 0),
       statusClasses: classesOf(statuses),
       transferred: rows.reduce((sum, row) => sum + (row.integer("bytes") ?? 0n), 0n),
-      hosts: isAnonymous ? distinct("allHosts", total("with_host")) : hosts,
-      urls: isAnonymous ? distinct("allUrls", total("with_url")) : urls,
+      hosts: isAnonymous ? distinct("allHosts", totalOf(rows, "with_host")) : hosts,
+      urls: isAnonymous ? distinct("allUrls", totalOf(rows, "with_url")) : urls,
       firstTime: hours[0]?.firstTime ?? null,
       lastTime: hours.at(-1)?.lastTime ?? null,
       ...(options.timeZone === undefined ? {} : { timeZone: options.timeZone }),

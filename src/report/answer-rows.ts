@@ -2,33 +2,17 @@
 
 import type { ResultTable, Value } from "../job/result.js";
 
-export interface AnswerRow {
-  /** Tests whether the result has this column. */
-  has(name: string): boolean;
-  /** Returns the value as a string, or null for NULL. */
-  text(name: string): string | null;
-  integer(name: string): bigint | null;
-  /** Returns microseconds since 1970: in UTC for an instant, and as wall-clock time for a local time. */
-  time(name: string): bigint | null;
-  /** Returns 0 for NULL. */
-  number(name: string): number;
-  isTrue(name: string): boolean;
-}
-
 export function rowsOf({ columns, rows }: ResultTable): readonly AnswerRow[] {
   const indexes = new Map(columns.map(({ name }, index) => [name, index]));
-  return rows.map((row) => new NamedRow(row, indexes));
+  return rows.map((row) => new AnswerRow(row, indexes));
 }
 
-/** See {@link AnswerRow.time}. */
-function timeOf(value: Value): bigint | null {
-  // Local times are strings such as 2026-03-02T10:00:00.
-  if (typeof value === "string") return BigInt(Date.parse(`${value}Z`)) * 1000n;
-  return typeof value === "bigint" ? value : null;
-}
+/** Sums a numeric column. */
+export const totalOf = (rows: readonly AnswerRow[], column: string): number =>
+  rows.reduce((total, row) => total + row.number(column), 0);
 
 /** A class avoids allocating closures for each of up to 100,000 rows. */
-class NamedRow implements AnswerRow {
+export class AnswerRow {
   readonly #row: readonly Value[];
   readonly #indexes: ReadonlyMap<string, number>;
 
@@ -37,10 +21,12 @@ class NamedRow implements AnswerRow {
     this.#indexes = indexes;
   }
 
+  /** Tests whether the result has this column. */
   has(name: string): boolean {
     return this.#indexes.has(name);
   }
 
+  /** Returns the value as a string, or null for NULL. */
   text(name: string): string | null {
     const found = this.#value(name);
     return found === null ? null : String(found);
@@ -53,10 +39,15 @@ class NamedRow implements AnswerRow {
     return typeof found === "bigint" ? found : null;
   }
 
+  /** Returns microseconds since 1970: in UTC for an instant, and as wall-clock time for a local time. */
   time(name: string): bigint | null {
-    return timeOf(this.#value(name));
+    const found = this.#value(name);
+    // Local times are strings such as 2026-03-02T10:00:00.
+    if (typeof found === "string") return BigInt(Date.parse(`${found}Z`)) * 1000n;
+    return typeof found === "bigint" ? found : null;
   }
 
+  /** Returns 0 for NULL. */
   number(name: string): number {
     return Number(this.#value(name) ?? 0);
   }

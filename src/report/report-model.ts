@@ -45,6 +45,10 @@ export interface PanelRow {
   readonly example?: Example;
 }
 
+/** The order of a ranking: the most hits first, and then by label. */
+export const byHits = (one: PanelRow, other: PanelRow): number =>
+  other.hits - one.hits || ((one.label ?? "") < (other.label ?? "") ? -1 : 1);
+
 /** A raw log line with its context. */
 export interface Example {
   readonly file: string;
@@ -90,11 +94,20 @@ export interface Panel {
   readonly distinct: number;
 }
 
-export interface ReportSummary {
+/** What every report states about its input. */
+export interface InputSummary {
   readonly files: readonly string[];
   readonly logBytes: number;
   readonly lines: number;
   readonly unparsed: number;
+  /** Unix microseconds. Null for a log without timestamps. */
+  readonly firstTime: bigint | null;
+  readonly lastTime: bigint | null;
+  /** Time zone of the panels' days and hours. Absent for UTC. */
+  readonly timeZone?: string;
+}
+
+export interface ReportSummary extends InputSummary {
   readonly requests: number;
   /** Requests that have a timestamp. */
   readonly timed: number;
@@ -105,11 +118,6 @@ export interface ReportSummary {
   /** Distinct client addresses. */
   readonly hosts: number;
   readonly urls: number;
-  /** Unix microseconds. Null without requests. */
-  readonly firstTime: bigint | null;
-  readonly lastTime: bigint | null;
-  /** Time zone of the panels' days and hours. Absent for UTC. */
-  readonly timeZone?: string;
   /** As in {@link PanelRow}, summed over all days. */
   readonly visitors: number;
   /** Undefined if the log has no user agents. */
@@ -120,10 +128,12 @@ export interface ReportSummary {
   readonly ownSites: readonly string[];
 }
 
-export interface AccessReport {
+export interface ReportOf<Summary> {
   readonly verdict: Verdict;
-  readonly summary: ReportSummary;
+  readonly summary: Summary;
   readonly panels: readonly Panel[];
   /** User-defined panels. */
   readonly ownPanels?: readonly CustomPanel[];
 }
+
+export type AccessReport = ReportOf<ReportSummary>;

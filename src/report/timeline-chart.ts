@@ -2,13 +2,11 @@
 
 import { formatCount } from "./figures.js";
 import { html, type Markup } from "./markup.js";
+import type { PanelRow } from "./report-model.js";
 
-export interface ChartColumn {
+/** `errors` and `warnings` are part of `hits`. They are absent for requests. */
+export interface ChartColumn extends Pick<PanelRow, "hits" | "errors" | "warnings"> {
   readonly name: string;
-  readonly hits: number;
-  /** Both are part of `hits`. Absent for requests. */
-  readonly errors?: number | undefined;
-  readonly warnings?: number | undefined;
 }
 
 const COLUMN_WIDTH = 10;

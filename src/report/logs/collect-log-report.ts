@@ -13,6 +13,7 @@ import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { gridOf, isWithin } from "../collect-verdict.js";
 import { isoTime } from "../figures.js";
 import type { Panel, PanelRow } from "../report-model.js";
+import { byHits } from "../report-model.js";
 import type { SlotGrid } from "../time-slots.js";
 import { MIN_SHARE, missingEvidence } from "../verdict/evidence.js";
 import { type Change, changesOf } from "../verdict/findings.js";
@@ -24,7 +25,7 @@ import { countLevels, type LevelClass, levelClassOf } from "./level-classes.js";
 import { type LevelBars, levelBars, levelsPanel, MAX_BARS } from "./levels-panel.js";
 import { contextsOf, type RecordLocation } from "./line-context.js";
 import { logFileRemarks, logFilesOf } from "./log-files.js";
-import { isNew, type LogMessage, logFindings } from "./log-findings.js";
+import { isNew, type LogMessage, logFindings, sumOf } from "./log-findings.js";
 import type { LogReport, LogSummary } from "./log-model.js";
 import {
   daysQuery,
@@ -160,9 +161,6 @@ async function startOf(
   return typeof start === "bigint" ? start : firstTime;
 }
 
-const sumOf = (messages: readonly LogMessage[], figure: "now" | "before"): number =>
-  messages.reduce((sum, message) => sum + message[figure], 0);
-
 export interface Message extends LogMessage, RecordLocation {
   readonly level: LevelClass;
   /** Set if `template` names an exception. */
@@ -242,8 +240,7 @@ async function messagePanels(
 ): Promise<readonly Panel[]> {
   const errors = messages.filter(({ level }) => level === "error");
   const newMessages = messages.filter((message) => isNew(message, periods));
-  const lists = [errors, newMessages, messages].map((list) => list.slice(0, options.top));
-  const shown = [...new Set(lists.flat())];
+  const shown = [...new Set([errors, newMessages, messages].flatMap((all) => all.slice(0, options.top)))];
   const areLinesShown = options.isAnonymous !== true;
   const contexts = await contextsOf(
     options.runAllTime ?? run,
@@ -266,13 +263,13 @@ async function messagePanels(
         }
       : {}),
   });
-  const panel = (id: Panel["id"], title: string, list: readonly Message[], all: readonly Message[]): Panel => {
-    return { id, title, kind: "ranking", rows: list.map(rowOf), distinct: all.length };
+  const panel = (id: Panel["id"], title: string, all: readonly Message[]): Panel => {
+    return { id, title, kind: "ranking", rows: all.slice(0, options.top).map(rowOf), distinct: all.length };
   };
   return [
-    panel("error-messages", "Most frequent errors", lists[0] ?? [], errors),
-    panel("new-messages", "New messages", lists[1] ?? [], newMessages),
-    panel("messages", "Most frequent messages", lists[2] ?? [], messages),
+    panel("error-messages", "Most frequent errors", errors),
+    panel("new-messages", "New messages", newMessages),
+    panel("messages", "Most frequent messages", messages),
   ];
 }
 
@@ -289,7 +286,7 @@ function writersPanel(
   });
   const rows = [...found]
     .map(([label, counts]): PanelRow => ({ label, share: records === 0 ? 0 : counts.hits / records, ...counts }))
-    .sort((one, other) => other.hits - one.hits || ((one.label ?? "") < (other.label ?? "") ? -1 : 1));
+    .sort(byHits);
   // A single file is already named in the report's title.
   const hasAny = rows.some(({ label }) => label !== null) && (id !== "files" || rows.length > 1);
   return { id, title, kind: "ranking", rows: hasAny ? rows.slice(0, top) : [], distinct: rows.length };

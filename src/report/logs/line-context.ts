@@ -2,21 +2,14 @@
 
 import type { RunQuery } from "../../analysis/run-query.js";
 import { fileCondition } from "../../base/sql-text.js";
+import type { RecordPosition } from "../../engine/front/search.js";
 import { rowsOf } from "../answer-rows.js";
+import type { Example } from "../report-model.js";
 
-/** The location of a record. */
-export interface RecordLocation {
-  readonly file: string;
-  /** Set on a cluster, where several nodes may have a file with the same name. */
-  readonly node: string | null;
-  readonly offset: number;
-}
+export type RecordLocation = Pick<RecordPosition, "node" | "file" | "offset">;
 
 /** Up to two records on each side. */
-export interface LineContext {
-  readonly before: readonly string[];
-  readonly after: readonly string[];
-}
+type LineContext = Pick<Example, "before" | "after">;
 
 const CONTEXT_RECORDS = 2;
 /** Maximum distance between the start of a record and the start of its context. */

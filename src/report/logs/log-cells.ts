@@ -4,7 +4,8 @@
  */
 
 import type { Trends } from "../plain-panels.js";
-import type { Example, Panel, PanelRow } from "../report-model.js";
+import type { Panel, PanelRow } from "../report-model.js";
+import { byHits } from "../report-model.js";
 import type { LevelCounts } from "./level-classes.js";
 import type { LogSummary } from "./log-model.js";
 
@@ -12,11 +13,7 @@ import type { LogSummary } from "./log-model.js";
 export const LEVELS = ["other", "warning", "error"] as const;
 
 /** A table row, independent of the selection. */
-export interface CellMember {
-  readonly label: string | null;
-  /** Only for message templates. */
-  readonly firstSeen?: string;
-  readonly example?: Example;
+export interface CellMember extends Pick<PanelRow, "label" | "firstSeen" | "example"> {
   /** The values of {@link CellTable.sql} that it stands for, unless that is only its label. */
   readonly keys?: readonly (string | null)[];
 }
@@ -191,9 +188,7 @@ function rankedRows(cells: LogCells, selection: LogSelection, id: Panel["id"], r
     const level = counted.errors > 0 ? "error" : counted.warnings > 0 ? "warning" : "other";
     return [{ row: { ...member, share, hits: counted.hits, level }, member: position }];
   });
-  return found.sort(
-    ({ row: one }, { row: other }) => other.hits - one.hits || ((one.label ?? "") < (other.label ?? "") ? -1 : 1),
-  );
+  return found.sort((one, other) => byHits(one.row, other.row));
 }
 
 const hasText = ({ label, example }: CellMember, find: string): boolean =>

@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../base/group-by.js";
 import type { AnswerRow } from "../answer-rows.js";
+import { totalOf } from "../answer-rows.js";
 import { gridOf } from "../collect-verdict.js";
 import { type FileEvidence, MIN_SHARE } from "../verdict/evidence.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf } from "../verdict/periods.js";
@@ -16,20 +17,17 @@ export interface LogFile extends FileEvidence {
   readonly rows: readonly AnswerRow[];
 }
 
-const sum = (rows: readonly AnswerRow[], column: string): number =>
-  rows.reduce((total, row) => total + row.number(column), 0);
-
 /** Groups the rows of `filesQuery` by file. Omits the files with only empty lines, as `echo > FILE` leaves them. */
 export function logFilesOf(all: readonly AnswerRow[], nameOf = (path: string) => path): readonly LogFile[] {
   const byName = groupBy(all, (row) => nameOf(row.text("label") ?? ""));
-  const withText = [...byName].filter(([, rows]) => sum(rows, "with_text") > 0);
+  const withText = [...byName].filter(([, rows]) => totalOf(rows, "with_text") > 0);
   return withText.map(([name, rows]) => {
-    const present = { time: sum(rows, "with_time"), level: sum(rows, "with_level") };
+    const present = { time: totalOf(rows, "with_time"), level: totalOf(rows, "with_level") };
     const times = rows.flatMap((row) => [row.integer("first_time") ?? [], row.integer("last_time") ?? []].flat());
     times.sort((one, other) => Number(one - other));
     const grid = gridOf({ firstTime: times[0] ?? null, lastTime: times.at(-1) ?? null }, {});
     const isComparable = present.time >= MIN_COMPARED_RECORDS && grid !== undefined && periodsOf(grid) !== undefined;
-    return { name, records: sum(rows, "hits"), present, isComparable, rows };
+    return { name, records: totalOf(rows, "hits"), present, isComparable, rows };
   });
 }
 
@@ -53,10 +51,10 @@ function highShare(file: LogFile, level: LevelClass, periods: Periods | undefine
   const has = (value: "time" | "level"): boolean => (present[value] ?? 0) >= records * MIN_SHARE;
   const matching = rows.filter((row) => levelClassOf(row.text("level")) === level);
   const ifHigh = (column: "hits" | "now", isCurrent: boolean): FileShare | undefined => {
-    const share = { count: sum(matching, column), all: sum(rows, column) };
+    const share = { count: totalOf(matching, column), all: totalOf(rows, column) };
     const isHigh = isFrequent(level, share, { isCompared: isComparable, hasLevels: has("level") });
     return isHigh ? { name, ...share, isCurrent } : undefined;
   };
   if (periods === undefined || !has("time")) return ifHigh("hits", true);
-  return isComparable ? (ifHigh("now", true) ?? ifHigh("hits", false)) : ifHigh("hits", sum(matching, "now") > 0);
+  return isComparable ? (ifHigh("now", true) ?? ifHigh("hits", false)) : ifHigh("hits", totalOf(matching, "now") > 0);
 }

@@ -41,7 +41,7 @@ const MAX_CHANCE = 0.01;
 
 export function logFindings(state: LogState): readonly Finding[] {
   const { messages, periods } = state;
-  const sparse = periods === undefined ? [] : sparseEnd(count(messages, "now"), count(messages, "hits"), "levels");
+  const sparse = periods === undefined ? [] : sparseEnd(sumOf(messages, "now"), sumOf(messages, "hits"), "levels");
   return [
     ...sparse,
     ...shareOf("error", "Errors", state),
@@ -55,7 +55,8 @@ export function logFindings(state: LogState): readonly Finding[] {
 export const isNew = ({ now, hits }: LogMessage, periods: Periods | undefined): boolean =>
   periods !== undefined && now > 0 && now === hits;
 
-const count = (messages: readonly LogMessage[], figure: "hits" | "now"): number =>
+/** Sums one of the counts of some templates. */
+export const sumOf = (messages: readonly LogMessage[], figure: "hits" | "now" | "before"): number =>
   messages.reduce((sum, message) => sum + message[figure], 0);
 
 /** Whether `count` errors or warnings among `all` messages are a finding, even if they have not risen. */
@@ -75,7 +76,7 @@ export function isFrequent(
 function shareOf(level: LevelClass, subject: string, { messages, periods, hasLevels }: LogState): readonly Finding[] {
   const time = periods === undefined ? "hits" : "now";
   const own = messages.filter((message) => message.level === level);
-  const share = { count: count(own, time), all: count(messages, time) };
+  const share = { count: sumOf(own, time), all: sumOf(messages, time) };
   if (!isFrequent(level, share, { isCompared: periods !== undefined, hasLevels })) return [];
   const text = `are ${formatShare(share.count / share.all)} of messages${during(periods?.subject)}`;
   return [{ tone: "warn", subject, text, panel: "levels" }];
@@ -86,7 +87,7 @@ function newErrors({ messages, periods, isAnalyzed }: LogState): readonly Findin
   const fresh = errors.filter((message) => isNew(message, periods));
   // Where rare errors keep turning up, a first occurrence is no news (Good, 1953).
   const areRareUsual = errors.some((message) => message.hits < SEVERAL && !isNew(message, periods));
-  const recent = count(messages, "now") / count(messages, "hits");
+  const recent = sumOf(messages, "now") / sumOf(messages, "hits");
   const found = fresh.filter(({ now }) => !areRareUsual || recent ** now * errors.length < MAX_CHANCE);
   if (found.length > MAX_LISTED) {
     const text = "appeared for the first time";
