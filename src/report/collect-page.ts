@@ -23,7 +23,7 @@ const LONGEST_UNPARSED_LINE = 2000;
 export async function collectPage(
   run: RunQuery,
   options: ReportOptions,
-  command: Pick<Cube, "arguments" | "range" | "from">,
+  command: Pick<Cube, "arguments" | "range">,
   sample?: LogSample,
 ): Promise<{ readonly report: AccessReport; readonly cube: Cube | undefined }> {
   const { run: answering, shape: predicted } = await speculate(run, sample, options, true);

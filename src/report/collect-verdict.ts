@@ -2,11 +2,12 @@
 
 import { type Answers, type Queries, runNamed } from "../analysis/run-named.js";
 import type { RunQuery } from "../analysis/run-query.js";
+import { groupBy } from "../base/group-by.js";
 import { sqlBucket } from "../base/sql-text.js";
 import type { ReportOptions } from "./access-report.js";
-import { type AnswerRow, rowsOf } from "./answer-rows.js";
+import { type AnswerRow, rowsOf, totalOf } from "./answer-rows.js";
 import { asScanned, MEMBERS, tablesFor } from "./cube/cube-queries.js";
-import { localTime } from "./local-time.js";
+import { localSpan } from "./local-time.js";
 import type { ReportSummary } from "./report-model.js";
 import { clock, type QueryParameters, select } from "./report-queries.js";
 import { type SlotGrid, slotSecondsOf } from "./time-slots.js";
@@ -23,6 +24,7 @@ import {
   MIN_SERVER_ERRORS,
   type Totals,
   type Traffic,
+  unparsedLines,
 } from "./verdict/findings.js";
 import {
   type IncidentQueries,
@@ -51,12 +53,10 @@ export async function collectVerdict(
   parameters: ReportOptions,
   summary: ReportSummary,
 ): Promise<Verdict> {
-  const { periods, answers, traffic, moves, found } = await judgeTotals(run, parameters, summary);
+  const { found, files, compared, changes } = await judgeTotals(run, parameters, summary);
   const ofTotals = found.some(isOnTimes)
     ? found
     : [...found, ...(await findingsOnOmittedTimes(run, parameters, summary))];
-  const ofFiles = answers?.files;
-  const files = ofFiles !== undefined && ofFiles.groups > 1 ? rowsOf(ofFiles.table) : [];
   const byFile = files.map((row) => evidenceOf(row, parameters));
   const status = Object.values(summary.statusClasses).reduce((sum, count) => sum + count, 0);
   const present = { time: summary.timed, status };
@@ -66,12 +66,11 @@ export async function collectVerdict(
   ];
   const shares = files.flatMap((row) => highShare(row, parameters) ?? []);
   const { findings, notes } = fileRemarks({ ...LABELS.errors, noun: "requests" }, shares, { ofTotals, missing });
-  const hits = { now: traffic.now.hits, before: traffic.before?.hits ?? 0 };
   return {
     ...conclude([...ofTotals, ...findings], missing, summary.requests === 0 ? "There are no requests." : undefined),
     notes,
-    compared: periods?.text ?? null,
-    changes: changesOf(moves, hits),
+    compared,
+    changes,
   };
 }
 
@@ -90,27 +89,25 @@ async function findingsOnOmittedTimes(
   return found.filter(isOnTimes);
 }
 
-interface JudgedTotals extends Collected {
-  readonly periods: Periods | undefined;
-  readonly answers: Answers<VerdictQueries> | undefined;
+interface JudgedTotals extends Pick<Verdict, "compared" | "changes"> {
   /** The findings about all files together. */
   readonly found: readonly Finding[];
+  /** The rows of {@link filesQuery}, if there are several files. */
+  readonly files: readonly AnswerRow[];
 }
 
 async function judgeTotals(run: RunQuery, parameters: ReportOptions, summary: ReportSummary): Promise<JudgedTotals> {
   const source = sourceOf(parameters, summary);
-  const answers = source && (await runNamed(run, queriesOf(source)));
-  const { traffic, moves } = source && answers ? collect(answers, source) : NOTHING;
-  const compared = findingsOf({
-    ...traffic,
-    lines: summary.lines,
-    unparsed: summary.unparsed,
-    ...(source === undefined ? {} : { requests: summary.requests }),
-  });
-  const scope = source?.incidents;
-  const found =
-    scope && answers?.incidents ? await withIncidents(compared, run, parameters, scope, answers.incidents) : compared;
-  return { periods: source?.periods, answers, traffic, moves, found };
+  if (source === undefined) return { found: unparsedLines(summary), files: [], compared: null, changes: [] };
+  const answers = await runNamed(run, queriesOf(source));
+  const traffic = trafficOf(answers, source);
+  const [findings, scope, { incidents, files }] = [findingsOf(traffic), source.incidents, answers];
+  return {
+    found: scope && incidents ? await withIncidents(findings, run, parameters, scope, incidents) : findings,
+    files: files !== undefined && files.groups > 1 ? rowsOf(files.table) : [],
+    compared: source.periods?.text ?? null,
+    changes: changesOf(movesOf(answers), { now: traffic.now.hits, before: traffic.before?.hits ?? 0 }),
+  };
 }
 
 /** Returns the queries that {@link collectVerdict} runs. */
@@ -119,33 +116,14 @@ export function verdictQueries(parameters: VerdictParameters, summary: ReportSum
   return source && queriesOf(source);
 }
 
-interface Collected {
-  readonly traffic: Omit<Traffic, "lines" | "unparsed">;
-  readonly moves: readonly Change[];
-}
-
-const NO_TOTALS: Totals = { hits: 0, clientErrors: 0, serverErrors: 0 };
-const NOTHING: Collected = {
-  traffic: {
-    grid: { start: 0, slotSeconds: 1, slotCount: 0, lastTime: 0 },
-    period: undefined,
-    now: NO_TOTALS,
-    before: undefined,
-    routes: [],
-  },
-  moves: [],
-};
-
 /** Returns undefined for a log without timestamps. */
 export function gridOf(
-  { firstTime, lastTime }: Pick<ReportSummary, "firstTime" | "lastTime">,
+  summary: Pick<ReportSummary, "firstTime" | "lastTime">,
   { timeZone }: Pick<QueryParameters, "timeZone">,
 ): SlotGrid | undefined {
-  if (firstTime === null || lastTime === null) return undefined;
-  const [first, last] = [firstTime, lastTime].map((time) => Number(localTime(time, timeZone)) / MICROS_PER_SECOND) as [
-    number,
-    number,
-  ];
+  const span = localSpan(summary, timeZone);
+  if (span === undefined) return undefined;
+  const [first, last] = span;
   const slotSeconds = slotSecondsOf(last - first);
   const start = FIRST_BUCKET + Math.floor((first - FIRST_BUCKET) / slotSeconds) * slotSeconds;
   return { start, slotSeconds, slotCount: 1 + Math.floor((last - start) / slotSeconds), lastTime: last };
@@ -220,30 +198,27 @@ function queriesOf(source: Source): VerdictQueries {
     errors: errorsQuery(parameters, grid, now),
     failing: failingQuery(parameters, now),
     moves: new Map(compared.map((changing) => [changing, movesQueries(source, changing.table, now, before)])),
-    files: mayHaveSeveralFiles(source) ? filesQuery(source) : undefined,
+    files: mayHaveSeveralFiles(source) ? filesQuery(parameters, now) : undefined,
     incidents: source.incidents && incidentQueries(source.incidents, parameters),
   };
 }
 
-function collect(answers: Answers<VerdictQueries>, { grid, periods }: Source): Collected {
-  const { totals, errors, failing } = answers;
-  const totalsOf = (isNow: boolean): Totals | undefined => {
+function trafficOf({ totals, errors, failing }: Answers<VerdictQueries>, { grid, periods, summary }: Source): Traffic {
+  const totalsOf = (isNow: boolean): Totals => {
     const row = rowsOf(totals.table).find((found) => found.isTrue("is_now") === isNow);
-    if (row === undefined) return undefined;
+    if (row === undefined) return { hits: 0, clientErrors: 0, serverErrors: 0 };
     const times = row.has("p95") ? { p95Seconds: row.number("p95") } : {};
     const [clientErrors, serverErrors] = [row.number("client_errors"), row.number("server_errors")];
     return { hits: row.number("hits"), clientErrors, serverErrors, ...times };
   };
-  const moves = [...answers.moves].flatMap(([one, own]) => {
-    const { nameOf = (cell: string) => cell } = MEMBERS[one.table];
-    const rows = own.flatMap(({ table }) => rowsOf(table));
-    return addedUp(rows, nameOf).map((move) => ({ panel: one.panel, what: one.what, ...move }));
-  });
   const routes = failingRoutes(rowsOf(failing.table), rowsOf(errors.table), grid);
-  const compared = periods === undefined ? undefined : (totalsOf(false) ?? NO_TOTALS);
   return {
-    traffic: { grid, period: periods?.subject, now: totalsOf(true) ?? NO_TOTALS, before: compared, routes },
-    moves,
+    ...summary,
+    grid,
+    period: periods?.subject,
+    now: totalsOf(true),
+    before: periods && totalsOf(false),
+    routes,
   };
 }
 
@@ -262,23 +237,24 @@ function totalsQuery(parameters: QueryParameters, now: string, before: string): 
 const mayHaveSeveralFiles = ({ parameters, summary }: Source): boolean =>
   summary.files.length > 1 || parameters.fields.has("_node");
 
-function filesQuery({ parameters, grid, periods }: Source): string {
-  const now = isWithin(parameters, grid, periods?.now ?? [0, grid.slotCount]);
+function filesQuery(parameters: QueryParameters, now: string): string {
   const whole = ["count(*) AS hits", "count_if(status >= 500) AS errors"];
   const recent = [`count_if(${now}) AS hits_now`, `count_if(status >= 500 AND ${now}) AS errors_now`];
   const present = ["count(_time) AS with_time", "count(status) AS with_status"];
   return select(parameters, ["_file AS label", ...whole, ...recent, ...present], { tail: "GROUP BY 1" });
 }
 
+const labelOf = (row: AnswerRow): string => row.text("label") ?? "";
+
 /** Takes a row of {@link filesQuery}. */
 function evidenceOf(row: AnswerRow, { nameOfFile = (path) => path }: ReportOptions): FileEvidence {
   const present = { time: row.number("with_time"), status: row.number("with_status") };
-  return { name: nameOfFile(row.text("label") ?? ""), records: row.number("hits"), present };
+  return { name: nameOfFile(labelOf(row)), records: row.number("hits"), present };
 }
 
 /** Takes a row of {@link filesQuery}. Returns undefined unless the file has frequent server errors. */
 function highShare(row: AnswerRow, { nameOfFile = (path) => path }: ReportOptions): FileShare | undefined {
-  const name = nameOfFile(row.text("label") ?? "");
+  const name = nameOfFile(labelOf(row));
   return [
     { name, count: row.number("errors_now"), all: row.number("hits_now"), isCurrent: true },
     { name, count: row.number("errors"), all: row.number("hits"), isCurrent: false },
@@ -326,25 +302,17 @@ function movesQueries(
   );
 }
 
-/** Sums rows by name. A member may appear in both the growing and the shrinking list. */
-function addedUp(
-  rows: readonly AnswerRow[],
-  nameOf: (cell: string) => string,
-): readonly Pick<Change, "name" | "now" | "before">[] {
-  const moves = new Map<string, { now: number; before: number }>();
-  const seen = new Set<string | null>([null, ""]);
-  for (const row of rows) {
-    const label = row.text("label");
-    if (label === null || seen.has(label)) continue;
-    seen.add(label);
-    const move = moves.get(nameOf(label)) ?? { now: 0, before: 0 };
-    moves.set(nameOf(label), move);
-    const [hits, moved] = [row.number("hits"), row.number("moved")];
-    move.now += (hits + moved) / 2;
-    move.before += (hits - moved) / 2;
-  }
-  return [...moves].map(([name, move]) => ({ name, ...move }));
-}
+/** Sums the rows of {@link movesQueries} by name. A member may appear in both the growing and the shrinking list. */
+const movesOf = ({ moves }: Answers<VerdictQueries>): readonly Change[] =>
+  [...moves].flatMap(([{ table, panel, what }, answers]) => {
+    const { nameOf = (cell: string) => cell } = MEMBERS[table];
+    const rows = new Map(answers.flatMap((answer) => rowsOf(answer.table)).map((row) => [labelOf(row), row]));
+    rows.delete("");
+    return [...groupBy(rows.values(), (row) => nameOf(labelOf(row)))].map(([name, own]) => {
+      const [hits, moved] = [totalOf(own, "hits"), totalOf(own, "moved")];
+      return { panel, what, name, now: (hits + moved) / 2, before: (hits - moved) / 2 };
+    });
+  });
 
 /** `rows` are requests and errors by endpoint. `errors` are server errors by endpoint and slot. */
 function failingRoutes(
@@ -352,10 +320,10 @@ function failingRoutes(
   errors: readonly AnswerRow[],
   { start, slotSeconds }: SlotGrid,
 ): readonly FailingRoute[] {
-  const slotsOf = new Map(rows.map((row) => [row.text("label") ?? "", new Map<number, number>()]));
+  const slotsOf = new Map(rows.map((row) => [labelOf(row), new Map<number, number>()]));
   for (const row of errors) {
     const seconds = Number(row.time("slot") ?? 0n) / MICROS_PER_SECOND;
-    slotsOf.get(row.text("label") ?? "")?.set(Math.round((seconds - start) / slotSeconds), row.number("hits"));
+    slotsOf.get(labelOf(row))?.set(Math.round((seconds - start) / slotSeconds), row.number("hits"));
   }
   return [...slotsOf].map(([name, slots], index) => ({
     name,

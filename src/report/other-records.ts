@@ -28,7 +28,7 @@ export async function hasEnoughRequests({ query }: Snapshot): Promise<boolean> {
 /** Makes each scan also count the records that are not requests and satisfy `where`, and adds a note on them. */
 export function notingOtherRecords(query: BufferedQuery, where: string | undefined): BufferedQuery {
   const columns = ["count(*) AS records", `count_if(${IS_ERROR}) AS errors`];
-  const counts = select({ where }, columns, { where: `NOT (${IS_REQUEST})`, tail: "" });
+  const counts = select({ where }, columns, { where: `NOT (${IS_REQUEST})` });
   let isFirst = true;
   return async (request) => {
     if (!isFirst) return await query(request);

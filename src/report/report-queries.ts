@@ -1,5 +1,7 @@
 /** The SQL queries of the access report. They all run in one scan. */
 
+import { whereClause } from "../analysis/series/buckets.js";
+
 /** The parameters that determine the queries. */
 export interface QueryParameters {
   /** Number of rows in a ranking. */
@@ -57,21 +59,28 @@ export const MIN_TIMED_REQUESTS = 5;
 
 export const sent = ({ fields }: QueryParameters): string => (fields.has("bytes") ? "bytes" : "0");
 
-export function select(
+/** The columns `hits, bytes`. */
+export const traffic = (parameters: QueryParameters): readonly string[] => [
+  "count(*) AS hits",
+  `sum(${sent(parameters)}) AS bytes`,
+];
+
+/** Returns a query over the records that satisfy both the report's condition and `where`. */
+export const select = (
   parameters: Pick<QueryParameters, "where">,
   columns: readonly string[],
-  rest: { where?: string; tail: string },
-): string {
-  const conditions = [parameters.where, rest.where].flatMap((condition) => condition ?? []);
-  // A condition may end in a comment. Its own line also keeps an error message from quoting the rest of the query.
-  const where = conditions.map((condition) => `(\n${condition}\n)`).join(" AND ");
-  return `SELECT ${columns.join(", ")} FROM logs ${where === "" ? "" : `WHERE ${where} `}${rest.tail}`;
-}
+  { where, tail = "" }: { readonly where?: string | undefined; readonly tail?: string } = {},
+): string => `SELECT ${columns.join(", ")} FROM logs ${whereClause(parameters.where, where)} ${tail}`;
 
-function ranking(parameters: QueryParameters, label: string, where?: string, others: readonly string[] = []): string {
-  const columns = [`${label} AS label`, "count(*) AS hits", `sum(${sent(parameters)}) AS bytes`, ...others];
+/** Returns a query for the `top` values of `label`. Its rows are `label, hits, bytes`, and then `others`. */
+export function ranking(
+  parameters: QueryParameters,
+  label: string,
+  where?: string,
+  others: readonly string[] = [],
+): string {
   const tail = `GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${parameters.top}`;
-  return select(parameters, columns, where === undefined ? { tail } : { where, tail });
+  return select(parameters, [`${label} AS label`, ...traffic(parameters), ...others], { where, tail });
 }
 
 function visitors(parameters: QueryParameters): string {
@@ -86,8 +95,7 @@ const QUERIES = {
   hours: (parameters: QueryParameters) => {
     const columns = [
       `date_trunc('hour', ${clock(parameters)}) AS hour`,
-      "count(*) AS hits",
-      `sum(${sent(parameters)}) AS bytes`,
+      ...traffic(parameters),
       "min(_time) AS first_time",
       "max(_time) AS last_time",
       "count(client_addr) AS with_host",
@@ -96,10 +104,8 @@ const QUERIES = {
     ];
     return select(parameters, columns, { tail: "GROUP BY 1 ORDER BY 1" });
   },
-  status: (parameters: QueryParameters) => {
-    const columns = ["status AS label", "count(*) AS hits", `sum(${sent(parameters)}) AS bytes`];
-    return select(parameters, columns, { tail: "GROUP BY 1 ORDER BY 1" });
-  },
+  status: (parameters: QueryParameters) =>
+    select(parameters, ["status AS label", ...traffic(parameters)], { tail: "GROUP BY 1 ORDER BY 1" }),
   urls: (parameters: QueryParameters) => ranking(parameters, urlOf(parameters)),
   hosts: (parameters: QueryParameters) => ranking(parameters, addressOf(parameters)),
   /** Count the distinct URLs and addresses when the panels show anonymized ones. */
@@ -119,7 +125,7 @@ const QUERIES = {
       `${parameters.isSample ? "CAST(NULL AS text)" : "country(client_addr)"} AS country`,
       ...(parameters.fields.has("user_agent") ? [`${AGENT_KIND} AS agent`] : []),
     ];
-    const columns = [...keys, "count(*) AS hits", `sum(${sent(parameters)}) AS bytes`, visitors(parameters)];
+    const columns = [...keys, ...traffic(parameters), visitors(parameters)];
     return select(parameters, columns, { tail: `GROUP BY ${keys.map((_, index) => index + 1).join(", ")}` });
   },
   referrers: (parameters: QueryParameters) =>
@@ -136,8 +142,7 @@ const QUERIES = {
     if (!parameters.fields.has("request_time")) return undefined;
     const columns = [
       `${urlOf(parameters)} AS label`,
-      "count(*) AS hits",
-      `sum(${sent(parameters)}) AS bytes`,
+      ...traffic(parameters),
       "avg(request_time) AS average",
       "approx_quantile(request_time, 0.95) AS p95",
       "max(request_time) AS longest",

@@ -1,14 +1,11 @@
 /** Builds a cube table from the cells returned by a query. */
 
+import type { SlotGrid } from "../time-slots.js";
 import { kindOf, sectionOf } from "./cell-key.js";
 import type { CellRows } from "./cell-rows.js";
 import type { CubeTable } from "./cube.js";
 
-export interface Grid {
-  /** Start of the first slot, in seconds since 1970 in the report's time zone. */
-  readonly start: number;
-  readonly slotSeconds: number;
-}
+export type Grid = Pick<SlotGrid, "start" | "slotSeconds">;
 
 export interface TableRule {
   /** The members to name, if they were ranked earlier. Otherwise the `limit` largest are named. */
@@ -30,12 +27,16 @@ export function tableOf(rows: CellRows, grid: Grid, rule: TableRule): Omit<CubeT
   const places = new Map(names.map((name, position) => [name, position]));
   const placeOfLabel = labels.map((label) => places.get(label) ?? names.length);
   const members = rows.members.map((label) => placeOfLabel[label] ?? 0);
-  return { names, distinct: Math.max(names.length, distinct ?? ranked.length), ...cellsOf(rows, grid, members) };
+  const slots = new Uint32Array(rows.starts.map((start) => slotOf(start, grid)));
+  return { names, distinct: Math.max(names.length, distinct ?? ranked.length), ...summedCells(rows, members, slots) };
 }
 
-/** `members` holds each row's index into the names. */
-function cellsOf(rows: CellRows, grid: Grid, members: Uint32Array): Omit<CubeTable, "sql" | "names" | "distinct"> {
-  const slots = new Uint32Array(rows.starts.map((start) => slotOf(start, grid)));
+/** Sorts the rows, and sums those with equal keys. `members` holds each row's index into the names. */
+export function summedCells(
+  rows: Pick<CellRows, "places" | "buckets" | "hits" | "bytes">,
+  members: Uint32Array,
+  slots: Uint32Array,
+): Omit<CubeTable, "sql" | "names" | "distinct"> {
   const keys = [members, slots, rows.places, ...(rows.buckets === undefined ? [] : [rows.buckets])];
   /** One representative row per cell, and the cell's totals. */
   const [firsts, hits, bytes]: [number[], number[], number[]] = [[], [], []];

@@ -3,8 +3,10 @@
 import { runNamed } from "../../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../../analysis/run-query.js";
 import { assert } from "../../base/assert.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { NO_COUNTRY } from "../country-names.js";
+import { localSpan } from "../local-time.js";
 import type { Panel } from "../report-model.js";
 import { countedInputs } from "../report-texts.js";
 import { type CellPlace, kindOf, placeOfCell, sectionOf } from "./cell-key.js";
@@ -12,12 +14,12 @@ import { cellRows } from "./cell-rows.js";
 import { type Grid, slotOf, tableOf } from "./cell-table.js";
 import type { Cube, CubeTable, CubeVisitors, TableName } from "./cube.js";
 import { type CellShape, MEMBERS } from "./cube-queries.js";
-import { chosenShape, cubeQueries, type ShapeSource, shapeOf, timesOf } from "./cube-shape.js";
+import { chosenShape, cubeQueries, type ShapeSource, shapeOf } from "./cube-shape.js";
 
 export interface CubeSource extends ShapeSource {
   readonly panels: readonly Panel[];
   readonly unparsedLines: readonly string[];
-  readonly command: Pick<Cube, "arguments" | "range" | "from">;
+  readonly command: Pick<Cube, "arguments" | "range">;
   /** The shape predicted from a sample, if the runner already has the results for it. */
   readonly predicted?: CellShape | undefined;
 }
@@ -26,7 +28,7 @@ export interface CubeSource extends ShapeSource {
 export async function collectCube(run: RunQuery, source: CubeSource): Promise<Omit<Cube, "verdict"> | undefined> {
   const { parameters, summary, members, unparsedLines } = source;
   const { ownSites } = summary;
-  const [times, exact] = [timesOf(source), shapeOf(source)];
+  const [times, exact] = [localSpan(summary, parameters.timeZone), shapeOf(source)];
   if (times === undefined || exact === undefined) return undefined;
   const { shape, names: known } = chosenShape(source, exact, source.predicted);
   const { timeZone } = parameters;
@@ -113,9 +115,7 @@ function visitorsOf(
   const numbered = rows.map(({ row, startSeconds, place }) => {
     const agent = row.has("agent") ? row.text("agent") : null;
     const visitor = `${row.text("day")} ${row.text("address") ?? ""} ${agent ?? ""}`;
-    const number = numbers.get(visitor) ?? numbers.size;
-    numbers.set(visitor, number);
-    return { row, startSeconds, place, number };
+    return { row, startSeconds, place, number: getOrCreate(numbers, visitor, () => numbers.size) };
   });
   numbered.sort((one, other) => one.number - other.number);
   const counted = (Object.keys(tables) as TableName[]).filter(

@@ -10,6 +10,7 @@ import {
   IS_BOT,
   PAGE_ASSETS,
   type QueryParameters,
+  ranking,
   select,
   sent,
 } from "../report-queries.js";
@@ -126,16 +127,8 @@ export function memberQueries(parameters: QueryParameters): ReadonlyMap<MemberTa
   const open = tablesFor(parameters, false).filter((name) => MEMBERS[name].isOpen === true);
   return new Map(
     open.map((name) => {
-      const { sql, where, maxMembers, figures = [] } = MEMBERS[name];
-      const tail = `GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${maxMembers}`;
-      const condition = where === undefined ? {} : { where: where(scanParameters, []) };
-      const columns = [
-        `${sql(scanParameters)} AS label`,
-        "count(*) AS hits",
-        `sum(${sent(parameters)}) AS bytes`,
-        ...figures,
-      ];
-      return [name, select(parameters, columns, { ...condition, tail })];
+      const { sql, where, maxMembers: top, figures } = MEMBERS[name];
+      return [name, ranking({ ...parameters, top }, sql(scanParameters), where?.(scanParameters, []), figures)];
     }),
   );
 }
@@ -204,10 +197,7 @@ export function cellQuery(parameters: QueryParameters, shape: CellShape, name: M
   ];
   const where = MEMBERS[name].where?.(asScanned(parameters), shape.ownSites);
   const bytes = WITH_BYTES.includes(name) ? [`sum(${sent(parameters)}) AS bytes`] : [];
-  return select(parameters, [...keys, "count(*) AS hits", ...bytes], {
-    ...(where === undefined ? {} : { where }),
-    tail: groupBy(keys.length),
-  });
+  return select(parameters, [...keys, "count(*) AS hits", ...bytes], { where, tail: groupBy(keys.length) });
 }
 
 /**
@@ -230,6 +220,6 @@ export function visitorQuery(parameters: QueryParameters, shape: CellShape, tabl
   ];
   // Sample different addresses each day. Otherwise one daily visitor could represent thousands.
   const step = shape.visitorStep;
-  const where = step === 1 ? {} : { where: `(hash(client_addr) % ${step} + ${dayOf(parameters)}) % ${step} = 0` };
-  return select(parameters, [...keys, "count(*) AS hits"], { ...where, tail: groupBy(keys.length) });
+  const where = step === 1 ? undefined : `(hash(client_addr) % ${step} + ${dayOf(parameters)}) % ${step} = 0`;
+  return select(parameters, [...keys, "count(*) AS hits"], { where, tail: groupBy(keys.length) });
 }

@@ -2,10 +2,11 @@
 
 import type { QueryAnswer } from "../../analysis/run-query.js";
 import { rowsOf } from "../answer-rows.js";
-import { localTime } from "../local-time.js";
+import { localSpan } from "../local-time.js";
 import type { ReportSummary } from "../report-model.js";
 import type { QueryParameters } from "../report-queries.js";
 import { slotSecondsOf } from "../time-slots.js";
+import { HOUR } from "../verdict/times.js";
 import { MAX_SECTIONS } from "./cell-key.js";
 import {
   type CellShape,
@@ -19,8 +20,6 @@ import {
 import { type Counted, type Distribution, fittingMembers, fittingSections, MIN_MEMBERS } from "./fit-cells.js";
 import { notableMembers, type Ranking, withNotable } from "./notable-members.js";
 
-const HOUR_SECONDS = 3600;
-const MICROS_PER_SECOND = 1_000_000;
 /** Up to this many requests, every visitor is included. */
 const MAX_FOLLOWED_REQUESTS = 24_000;
 /** Approximate number of requests whose visitors are sampled in a larger log, where the tables need more space. */
@@ -43,22 +42,12 @@ interface CubeShape extends CellShape {
 }
 
 /**
- * Returns the first and last time, in seconds since 1970 in the report's time zone, or undefined without timestamps.
- */
-export function timesOf({ parameters, summary }: Omit<ShapeSource, "members">): readonly [number, number] | undefined {
-  const { firstTime, lastTime } = summary;
-  if (firstTime === null || lastTime === null) return undefined;
-  const seconds = (time: bigint): number => Number(localTime(time, parameters.timeZone)) / MICROS_PER_SECOND;
-  return [seconds(firstTime), seconds(lastTime)];
-}
-
-/**
  * Returns a shape that fits a page, or undefined without timestamps. `share` is the fraction of the log behind the
  * results. For a sample, extra members are named so that they are likely to include those of the whole log.
  */
 export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
   const { summary, members } = source;
-  const times = timesOf(source);
+  const times = localSpan(summary, source.parameters.timeZone);
   if (times === undefined) return undefined;
   const [firstTime, lastTime] = times;
   const requests = summary.requests / share;
@@ -119,7 +108,7 @@ function likelyMembers(all: readonly Counted[], fitting: number, share: number):
 /** Returns the tables that have members in these logs. */
 const tablesOf = (parameters: QueryParameters, { slotSeconds, members }: CellShape): readonly MemberTable[] =>
   // A format may define a field that this log never fills.
-  tablesFor(parameters, slotSeconds > HOUR_SECONDS).filter(
+  tablesFor(parameters, slotSeconds > HOUR).filter(
     (name) => MEMBERS[name].needs === undefined || members.get(name)?.length !== 0,
   );
 

@@ -87,14 +87,18 @@ export interface Cube extends SlotGrid {
    * time.
    */
   readonly range?: string;
-  /** The FROM argument, for a cluster source. */
-  readonly from?: string;
   /** The report's `--where` condition. */
   readonly where?: string;
   /** The verdict on the whole log. */
   readonly verdict: Pick<Verdict, "findings" | "missing" | "notes" | "compared" | "changes">;
   readonly tables: Readonly<Partial<Record<TableName, CubeTable>>>;
   readonly who: CubeVisitors;
+}
+
+/** Decodes {@link CubeTable.members}. */
+export function memberIndexes({ members }: Pick<CubeTable, "members">): readonly number[] {
+  let index = 0;
+  return members.map((distance) => (index += distance));
 }
 
 /** Response time buckets start at 1 ms and grow by 10% each. */

@@ -2,7 +2,10 @@
 
 import { constants, deflateRawSync } from "node:zlib";
 import { widerSlots } from "../time-slots.js";
+import { MAX_SECTIONS } from "./cell-key.js";
+import { summedCells } from "./cell-table.js";
 import type { Cube, CubeTable, CubeVisitors, TableName } from "./cube.js";
+import { memberIndexes } from "./cube.js";
 
 /** Reports are sent by email and opened on phones. */
 export const MAX_CHARACTERS = 700_000;
@@ -42,7 +45,7 @@ function halved(cube: Cube): Cube {
   const tables = mapTables(cube, (table) => {
     if (table === cube.tables.hour || table === cube.tables.status) return table;
     const kept = Math.ceil(table.names.length / 2);
-    const members = absolute(table.members).map((member) => Math.min(member, kept));
+    const members = memberIndexes(table).map((member) => Math.min(member, kept));
     return merged({ ...table, names: table.names.slice(0, kept) }, members, table.slots);
   });
   return { ...cube, tables, who: halfOf(cube.who, tables) };
@@ -73,45 +76,20 @@ function withWiderSlots(cube: Cube): Cube | undefined {
   const wider = (slots: readonly number[]): readonly number[] =>
     slots.map((slot) => Math.floor((cube.start + slot * cube.slotSeconds - start) / slotSeconds));
   const slotCount = 1 + (wider([cube.slotCount - 1])[0] ?? 0);
-  const tables = mapTables(cube, (table) => merged(table, absolute(table.members), wider(table.slots)));
+  const tables = mapTables(cube, (table) => merged(table, memberIndexes(table), wider(table.slots)));
   return { ...cube, slotSeconds, start, slotCount, tables, who: { ...cube.who, slots: wider(cube.who.slots) } };
 }
 
 const mapTables = (cube: Cube, change: (table: CubeTable) => CubeTable): Cube["tables"] =>
   Object.fromEntries(Object.entries(cube.tables).map(([name, table]) => [name, change(table)]));
 
-function absolute(distances: readonly number[]): readonly number[] {
-  let position = 0;
-  return distances.map((distance) => {
-    position += distance;
-    return position;
-  });
-}
-
 /** Sums the cells whose keys have become equal. */
 function merged(table: CubeTable, members: readonly number[], slots: readonly number[]): CubeTable {
-  const cells = new Map<string, { readonly row: number; hits: number; bytes: number }>();
-  for (const [row, member] of members.entries()) {
-    const key = [member, slots[row], table.kinds[row], table.sections[row], table.buckets?.[row]].join();
-    const cell = cells.get(key) ?? { row, hits: 0, bytes: 0 };
-    cells.set(key, cell);
-    cell.hits += table.hits[row] ?? 0;
-    cell.bytes += table.bytes?.[row] ?? 0;
-  }
-  const kept = [...cells.values()].sort(
-    (one, other) =>
-      (members[one.row] ?? 0) - (members[other.row] ?? 0) || (slots[one.row] ?? 0) - (slots[other.row] ?? 0),
-  );
-  const pick = (column: readonly number[]): readonly number[] => kept.map(({ row }) => column[row] ?? 0);
-  const places = pick(members);
-  return {
-    ...table,
-    members: places.map((member, index) => member - (places[index - 1] ?? 0)),
-    slots: pick(slots),
-    kinds: pick(table.kinds),
-    sections: pick(table.sections),
-    hits: kept.map(({ hits }) => hits),
-    ...(table.bytes === undefined ? {} : { bytes: kept.map(({ bytes }) => Number(bytes.toPrecision(3))) }),
-    ...(table.buckets === undefined ? {} : { buckets: pick(table.buckets) }),
+  const rows = {
+    places: Uint32Array.from(table.kinds, (kind, row) => kind * MAX_SECTIONS + (table.sections[row] ?? 0)),
+    buckets: table.buckets && Uint32Array.from(table.buckets),
+    hits: Float64Array.from(table.hits),
+    bytes: Float64Array.from(table.bytes ?? []),
   };
+  return { ...table, ...summedCells(rows, Uint32Array.from(members), Uint32Array.from(slots)) };
 }

@@ -5,7 +5,7 @@
 
 import type { QueryAnswer } from "../../analysis/run-query.js";
 import { rowsOf } from "../answer-rows.js";
-import { ERROR_COUNTS, MIN_TIMED_REQUESTS, type QueryParameters, select, sent } from "../report-queries.js";
+import { ERROR_COUNTS, MIN_TIMED_REQUESTS, type QueryParameters, select, traffic } from "../report-queries.js";
 import { asScanned, MEMBERS, type MemberTable, memberQueries } from "./cube-queries.js";
 
 /** Rows that a panel shows initially. */
@@ -32,12 +32,7 @@ export function rankingQueries(parameters: QueryParameters): ReadonlyMap<Ranking
   for (const table of FAILING_TABLES) {
     const { sql, where } = MEMBERS[table];
     // Use the aggregates of the report's error panel, so that the scan can derive these groups from it.
-    const columns = [
-      `${sql(scanParameters)} AS label`,
-      "count(*) AS hits",
-      `sum(${sent(parameters)}) AS bytes`,
-      ...ERROR_COUNTS,
-    ];
+    const columns = [`${sql(scanParameters)} AS label`, ...traffic(parameters), ...ERROR_COUNTS];
     const failed = where === undefined ? "status >= 400" : `status >= 400 AND ${where(scanParameters, [])}`;
     for (const rank of ERROR_RANKS) {
       queries.set(

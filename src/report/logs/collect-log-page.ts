@@ -41,20 +41,15 @@ export async function collectLogPage(
 
 /** Returns the SQL of each table's members. */
 function keysOf(options: ReportOptions, fields: LogFields, pattern: string): ReadonlyMap<CellTableName, string> {
-  const writers = {
-    workloads: options.hasPods ? WORKLOAD : undefined,
-    hosts: fields.host,
-    apps: fields.app,
-    files: "_file",
-  } as const;
-  return new Map<CellTableName, string>([
+  const keys: readonly (readonly [CellTableName, string | undefined])[] = [
     ["messages", pattern],
     ...actorPanelsOf(options).map(({ id, column }) => [id, column] as const),
-    ...(["workloads", "hosts", "apps", "files"] as const).flatMap((name) => {
-      const field = writers[name];
-      return field === undefined ? [] : [[name, field] as const];
-    }),
-  ]);
+    ["workloads", options.hasPods ? WORKLOAD : undefined],
+    ["hosts", fields.host],
+    ["apps", fields.app],
+    ["files", "_file"],
+  ];
+  return new Map(keys.flatMap(([name, sql]) => (sql === undefined ? [] : [[name, sql] as const])));
 }
 
 const isActor = (name: CellTableName): boolean => name === "clients" || name === "users";

@@ -53,12 +53,12 @@ export function incidentScope(span: VerdictSpan, { where, fields, duration }: Re
   };
 }
 
+const LEVEL_COUNTS = [`${LEVEL_OR_WORDS} AS level`, "count(*) AS hits"];
 const PRESENT = ["count(_time) AS with_time", "count(_level) AS with_level"];
 const TIME_RANGE = ["min(_time) AS first_time", "max(_time) AS last_time"];
 
 /** Returns a query with one row: `with_time, with_level, first_time, last_time`. */
-export const rangeQuery = (parameters: QueryParameters): string =>
-  select(parameters, [...PRESENT, ...TIME_RANGE], { tail: "" });
+export const rangeQuery = (parameters: QueryParameters): string => select(parameters, [...PRESENT, ...TIME_RANGE]);
 
 /** Returns a query with rows of `first_time, hits` for each day, oldest first. */
 export const daysQuery = (parameters: QueryParameters): string =>
@@ -71,11 +71,8 @@ const slotOf = (parameters: QueryParameters, grid: SlotGrid | undefined): string
   grid === undefined ? "0" : sqlBucket(grid.slotSeconds, clock(parameters));
 
 /** Returns a query with rows of `slot, level, hits`. */
-export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefined): string {
-  return select(parameters, [`${slotOf(parameters, grid)} AS slot`, `${LEVEL_OR_WORDS} AS level`, "count(*) AS hits"], {
-    tail: "GROUP BY 1, 2",
-  });
-}
+export const levelsQuery = (parameters: QueryParameters, grid: SlotGrid | undefined): string =>
+  select(parameters, [`${slotOf(parameters, grid)} AS slot`, ...LEVEL_COUNTS], { tail: "GROUP BY 1, 2" });
 
 /** Returns SQL for a column's value in the latest record. Without timestamps, that is the last one in the file. */
 const latest = (column: string): string => `max_by(${column}, coalesce(epoch_us(_time), 0))`;
@@ -109,16 +106,12 @@ export function templatesQuery(
 
 /** Returns a query with rows of `label, level, hits` for a field. */
 export const writersQuery = (parameters: QueryParameters, field: string): string =>
-  select(parameters, [`${asText(field)} AS label`, `${LEVEL_OR_WORDS} AS level`, "count(*) AS hits"], {
-    tail: "GROUP BY 1, 2",
-  });
+  select(parameters, [`${asText(field)} AS label`, ...LEVEL_COUNTS], { tail: "GROUP BY 1, 2" });
 
 /** Returns a query with the columns of {@link writersQuery} and {@link rangeQuery} for each file or other `origin`, and `now, with_text`. */
 export function filesQuery(parameters: QueryParameters, now: string, origin = "_file"): string {
-  const columns = [`${origin} AS label`, `${LEVEL_OR_WORDS} AS level`, "count(*) AS hits", `count_if(${now}) AS now`];
-  return select(parameters, [...columns, "count_if(_raw <> '') AS with_text", ...PRESENT, ...TIME_RANGE], {
-    tail: "GROUP BY 1, 2",
-  });
+  const counts = [...LEVEL_COUNTS, `count_if(${now}) AS now`, "count_if(_raw <> '') AS with_text"];
+  return select(parameters, [`${origin} AS label`, ...counts, ...PRESENT, ...TIME_RANGE], { tail: "GROUP BY 1, 2" });
 }
 
 /** Maximum cells per table. A result of this size may be truncated. */
@@ -131,15 +124,8 @@ export function cellsQuery(
   field: string,
   { maxCells = MAX_CELLS, skipsNull = false } = {},
 ): string {
-  const label = asText(field);
-  const columns = [
-    `${slotOf(parameters, grid)} AS slot`,
-    `${label} AS label`,
-    `${LEVEL_OR_WORDS} AS level`,
-    "count(*) AS hits",
-  ];
-  return select(parameters, columns, {
-    ...(skipsNull && { where: `${field} IS NOT NULL` }),
+  return select(parameters, [`${slotOf(parameters, grid)} AS slot`, `${asText(field)} AS label`, ...LEVEL_COUNTS], {
+    where: skipsNull ? `${field} IS NOT NULL` : undefined,
     tail: `GROUP BY 1, 2, 3 LIMIT ${maxCells}`,
   });
 }

@@ -25,7 +25,7 @@ export const clock = ({ timeZone = "UTC" }: Pick<Cube, "timeZone">): string => l
 const oneLine = (sql: string): string =>
   sql.replace(/('[^']*'|"[^"]*")|--.*|\/\*[\s\S]*?\*\/|\s+/g, (_, text?: string) => text ?? " ").trim();
 
-/** Returns the FROM and WHERE clauses for the source, the report's condition, the filters and `own`. May be empty. */
+/** Returns the WHERE clause for the report's condition, the filters and `own`. May be empty. */
 function where(cube: Cube, selection: Selection, own: readonly (string | undefined)[]): string {
   const { from, to, classes, who, section } = selection;
   const timeOf = (slot: number): string => quoted(wallTimeText(cube.start + slot * cube.slotSeconds));
@@ -38,8 +38,7 @@ function where(cube: Cube, selection: Selection, own: readonly (string | undefin
     section === "" ? undefined : `starts_with(url, ${quoted(section)})`,
     ...own,
   ].filter((condition) => condition !== undefined);
-  const source = cube.from === undefined ? "" : ` FROM ${quoted(cube.from)}`;
-  return conditions.length === 0 ? source : `${source} WHERE ${conditions.join(" AND ")}`;
+  return conditions.length === 0 ? "" : ` WHERE ${conditions.join(" AND ")}`;
 }
 
 export interface Listing {
@@ -79,8 +78,7 @@ export const linesSql = (
   condition?: string,
 ): string => `SELECT _raw${where(cube, selection, [table.where, `${table.sql} = ${quoted(name)}`, condition])}`;
 
-export const unparsedSql = ({ from }: Cube): string =>
-  `SELECT _raw FROM unparsed(${from === undefined ? "" : quoted(from)}) LIMIT 20`;
+export const UNPARSED_SQL = "SELECT _raw FROM unparsed() LIMIT 20";
 
 /** Returns a query for requests by weekday and hour. */
 export const hoursSql = (cube: Cube, selection: Selection): string =>

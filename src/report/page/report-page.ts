@@ -8,7 +8,7 @@ import { changesOf, type Finding, findingsOf } from "../verdict/findings.js";
 import { type Periods, periodsOf } from "../verdict/periods.js";
 import { dayText, HOUR, lengthText, rangeText } from "../verdict/times.js";
 import type { Verdict } from "../verdict/verdict.js";
-import { commandOf, unparsedSql } from "./commands.js";
+import { commandOf, UNPARSED_SQL } from "./commands.js";
 import { showAddress } from "./embedding.js";
 import { figuresView } from "./figures-view.js";
 import { hasHeatMap, heatMapView } from "./heat-map.js";
@@ -275,6 +275,6 @@ function unparsedView({ cube, view }: ReportPage): Markup {
       : html`<ol class="raw">${shown.map((line) => html`<li><bdi>${line}</bdi></li>`)}</ol>`;
   return html`<section class="card panel" id="panel-unparsed" aria-label="Unparsed lines">
 ${panelHead("unparsed", "Unparsed lines", remark, view)}
-${view.commands.has("unparsed") && drawer("unparsed", commandOf({ arguments: cube.arguments }, unparsedSql(cube)))}${content}
+${view.commands.has("unparsed") && drawer("unparsed", commandOf({ arguments: cube.arguments }, UNPARSED_SQL))}${content}
 ${moreView("unparsed", unparsedLines.length, shown.length, UNPARSED_ROWS)}</section>`;
 }
