@@ -15,32 +15,25 @@ import type { Panel } from "./report-model.js";
 import { filesText, periodText, type Report, titleOf } from "./report-texts.js";
 import { caveatsOf, noChangesText, type Verdict } from "./verdict/verdict.js";
 
-/** The parts that make the access report interactive. */
-export interface PageParts {
-  /** Output of `encodeCube`. */
-  readonly cube: string;
-  readonly script: string;
-  readonly style: string;
-}
-
-/** The parts that make the message log report interactive. */
-export interface LogPageParts {
-  /** Output of `compressed`. */
-  readonly cells: string;
+/** The parts that make a report interactive. */
+interface PageParts {
+  /** The cube or the cells, encoded for the page. */
+  readonly data: string;
   readonly script: string;
 }
 
 /** Returns a policy that blocks all requests and allows only the page's own script. */
-function policyFor(parts: { readonly script: string } | undefined): string {
+function policyFor(parts: PageParts | undefined): string {
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   if (parts === undefined) return policy;
   return `${policy}; script-src 'sha256-${createHash("sha256").update(parts.script).digest("base64")}'`;
 }
 
 /**
- * Returns the page with a trailing newline. Without `parts` or `log`, or with scripts disabled, it shows static tables.
+ * Returns the page with a trailing newline. `parts` are for an access report, and `log` for a message log. Without
+ * either, or with scripts disabled, it shows static tables.
  */
-export function renderHtml(report: Report, parts?: PageParts, log?: LogPageParts): string {
+export function renderHtml(report: Report, parts?: PageParts & { readonly style: string }, log?: PageParts): string {
   const files = filesText(report);
   const period = periodText(report.summary);
   const panels = report.panels.filter((panel) => panel.rows.length > 0);
@@ -60,7 +53,7 @@ export function renderHtml(report: Report, parts?: PageParts, log?: LogPageParts
 ${parts === undefined ? plainStyle : `<style>${parts.style}</style>\n<noscript>${plainStyle}</noscript>`}
 </head>
 <body>
-${parts === undefined ? "" : `${liveParts(parts)}\n<noscript>\n`}<main>
+${parts === undefined ? "" : `<main id="report"></main>\n${dataAndScript("cube", parts)}\n<noscript>\n`}<main>
 <header>
 <h1>${titleOf(report)}</h1>
 <p title="${escaped(report.summary.files.join("\n"))}">${escaped(files)}</p>
@@ -72,7 +65,7 @@ ${summaryList(report.summary)}
 <div class="panels">
 ${sections}
 </div>
-${parts === undefined ? own : ""}</main>${parts === undefined ? "" : `\n</noscript>\n${own}`}${log === undefined ? "" : `\n${dataAndScript("cells", log.cells, log.script)}`}
+${parts === undefined ? own : ""}</main>${parts === undefined ? "" : `\n</noscript>\n${own}`}${log === undefined ? "" : `\n${dataAndScript("cells", log)}`}
 </body>
 </html>
 `;
@@ -119,10 +112,7 @@ ${rows.join("\n")}
 
 const plainStyle = `<style>${PAGE_STYLE}</style>`;
 
-const liveParts = ({ cube, script }: PageParts): string =>
-  `<main id="report"></main>\n${dataAndScript("cube", cube, script)}`;
-
-const dataAndScript = (id: string, data: string, script: string): string =>
+const dataAndScript = (id: string, { data, script }: PageParts): string =>
   `<script type="text/plain" id="${id}">${data}</script>\n<script type="module">${script}</script>`;
 
 function verdict({ tone, headline, findings, missing, notes, compared, changes }: Verdict): string {

@@ -17,14 +17,14 @@ export function renderPage(report: Report, { cube, cells }: Omit<BuiltReport, "r
     // With too many distinct messages, the page has only static tables, so that it stays small enough for email and
     // phones.
     if (data.length <= MAX_CHARACTERS) {
-      return renderHtml(report, undefined, { cells: data, script: builtText("log-page.js") });
+      return renderHtml(report, undefined, { data, script: builtText("log-page.js") });
     }
   }
   if (cube === undefined) return renderHtml(report);
   const [script = "", style = ""] = ["report-page.js", "report-page.css"].map(builtText);
-  const freeBytes = MAX_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
+  const freeBytes = MAX_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { data: "", script, style }));
   // Large user-defined panels can push the page over its limit, because the cube always gets at least half of its
   // budget.
   const characters = Math.min(MAX_CHARACTERS, Math.max(MAX_CHARACTERS / 2, freeBytes));
-  return renderHtml(report, { cube: encodeCube(cube, characters), script, style });
+  return renderHtml(report, { data: encodeCube(cube, characters), script, style });
 }

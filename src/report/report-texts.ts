@@ -71,45 +71,34 @@ export interface FigureColumn {
   readonly text: (row: PanelRow) => string;
 }
 
+/** The keys of a row that hold a number. */
+type Measure = { [Key in keyof PanelRow]-?: PanelRow[Key] extends number | undefined ? Key : never }[keyof PanelRow];
+
 /** Returns the columns that the panel's rows have, in display order. */
 export function figureColumns({ id, rows }: Panel, summary: Report["summary"]): readonly FigureColumn[] {
-  const hits = { title: "hits", text: (row: PanelRow) => formatCount(row.hits) };
-  const count = (title: string, figure: (row: PanelRow) => number | undefined): FigureColumn => {
-    return { title, text: (row) => formatCount(figure(row) ?? 0) };
+  const column = (title: string, measure: Measure, format: (value: number) => string = formatCount): FigureColumn => {
+    return { title, text: (row) => format(row[measure] ?? 0) };
   };
-  const seconds = (title: string, figure: (row: PanelRow) => number | undefined): FigureColumn => {
-    return { title, text: (row) => formatSeconds(figure(row) ?? 0) };
-  };
-  if (id === "errors") return [hits, count("4xx", (row) => row.clientErrors), count("5xx", (row) => row.serverErrors)];
+  const has = (key: keyof PanelRow): boolean => rows.some((row) => row[key] !== undefined);
+  const [hits, share] = [column("hits", "hits"), column("%", "share", formatShare)];
+  if (id === "errors") return [hits, column("4xx", "clientErrors"), column("5xx", "serverErrors")];
   if (id === "slowest") {
-    return [
-      hits,
-      seconds("average", (row) => row.averageSeconds),
-      seconds("p95", (row) => row.p95Seconds),
-      seconds("longest", (row) => row.longestSeconds),
-    ];
+    const times = (["average", "p95", "longest"] as const).map((name) => column(name, `${name}Seconds`, formatSeconds));
+    return [hits, ...times];
   }
-  const isAbout = (figure: (row: PanelRow) => unknown): boolean => rows.some((row) => figure(row) !== undefined);
   if (!("requests" in summary)) {
+    const firstSeen = { title: "first seen", text: (row: PanelRow) => firstSeenText(row, summary) };
     return [
-      { ...hits, title: "lines" },
-      ...(isAbout(({ errors }) => errors)
-        ? [count("errors", (row) => row.errors), count("warnings", (row) => row.warnings)]
-        : [{ title: "%", text: ({ share }: PanelRow) => formatShare(share) }]),
-      ...(id === "new-messages" && isAbout(({ firstSeen }) => firstSeen)
-        ? [{ title: "first seen", text: (row: PanelRow) => firstSeenText(row, summary) }]
-        : []),
+      column("lines", "hits"),
+      ...(has("errors") ? [column("errors", "errors"), column("warnings", "warnings")] : [share]),
+      ...(id === "new-messages" && has("firstSeen") ? [firstSeen] : []),
     ];
   }
-  const visitors = (title: string, figure: (row: PanelRow) => number | undefined): readonly FigureColumn[] =>
-    rows.some((row) => figure(row) !== undefined)
-      ? [{ title, text: (row) => visitorsText(figure(row) ?? 0, summary) }]
-      : [];
+  const visitors = (["visitors", "bots"] as const).filter(has);
   return [
     hits,
-    { title: "%", text: ({ share }) => formatShare(share) },
-    ...visitors("visitors", (row) => row.visitors),
-    ...visitors("bots", (row) => row.bots),
+    share,
+    ...visitors.map((name) => column(name, name, (count) => visitorsText(count, summary))),
     ...(hasSizes(summary) ? [{ title: "bytes", text: ({ bytes }: PanelRow) => formatBytes(bytes ?? 0n) }] : []),
   ];
 }
@@ -152,17 +141,6 @@ export function labelText({ label, note }: PanelRow): string {
   return note === undefined || note === "" ? text : `${text} ${note}`;
 }
 
-export function statusTone(code: string | null): Tone {
-  switch (code?.charAt(0)) {
-    case "2":
-      return "good";
-    case "3":
-      return "moved";
-    case "4":
-      return "warning";
-    case "5":
-      return "failure";
-    default:
-      return "dim";
-  }
-}
+const STATUS_TONES: Readonly<Record<string, Tone>> = { 2: "good", 3: "moved", 4: "warning", 5: "failure" };
+
+export const statusTone = (code: string | null): Tone => STATUS_TONES[code?.charAt(0) ?? ""] ?? "dim";

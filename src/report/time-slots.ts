@@ -9,10 +9,10 @@ export interface SlotGrid {
   readonly lastTime: number;
 }
 
-const MINUTE = 60;
-const HOUR = 60 * MINUTE;
+export const MINUTE = 60;
+export const HOUR = 60 * MINUTE;
 export const DAY = 24 * HOUR;
-const WEEK = 7 * DAY;
+export const WEEK = 7 * DAY;
 
 /** Slot widths in seconds, with the longest log that each is used for. This gives at most a few hundred slots. */
 const SLOTS: readonly { readonly seconds: number; readonly upTo: number }[] = [

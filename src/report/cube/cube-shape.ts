@@ -5,8 +5,7 @@ import { rowsOf } from "../answer-rows.js";
 import { localSpan } from "../local-time.js";
 import type { ReportSummary } from "../report-model.js";
 import type { QueryParameters } from "../report-queries.js";
-import { slotSecondsOf } from "../time-slots.js";
-import { HOUR } from "../verdict/times.js";
+import { HOUR, slotSecondsOf } from "../time-slots.js";
 import { MAX_SECTIONS } from "./cell-key.js";
 import {
   type CellShape,

@@ -16,7 +16,10 @@ export function listenToClicks(page: ReportPage): void {
   root.addEventListener("click", (event) => {
     const button = event.target instanceof Element ? event.target.closest<HTMLElement>("button") : null;
     if (button === null) return;
-    for (const [name, value = ""] of Object.entries(button.dataset)) ACTIONS[name]?.(page, value);
+    for (const [name, value = ""] of Object.entries(button.dataset)) {
+      (ACTIONS[name] ?? CHANGES[name])?.(page, value);
+      if (name in CHANGES) page.draw();
+    }
   });
   root.addEventListener("change", ({ target }) => {
     if (!(target instanceof HTMLSelectElement)) return;
@@ -49,8 +52,45 @@ function selectSlots({ selection, cube }: ReportPage, value: string): void {
   Object.assign(selection, { from, to });
 }
 
-/** Button actions, keyed by the name of the `data-` attribute. */
-const ACTIONS: Readonly<Record<string, (page: ReportPage, value: string) => void>> = {
+/** Handlers of buttons, keyed by the name of the `data-` attribute. */
+type Handlers = Readonly<Record<string, (page: ReportPage, value: string) => void>>;
+
+/** These change the selection or the view. The page is then drawn again. */
+const CHANGES: Handlers = {
+  class: ({ selection: { classes } }, digit) => {
+    if (!classes.delete(Number(digit))) classes.add(Number(digit));
+  },
+  metric: ({ view }, metric) => {
+    view.metric = view.metric === metric ? "hits" : (metric as Metric);
+  },
+  tab: ({ view }, value) => {
+    const [id = "", tab] = value.split(":");
+    view.tabs.set(id, Number(tab));
+    view.open.delete(id);
+  },
+  sort: ({ view }, value) => {
+    const [id = "", name] = value.split(":");
+    const by = name as Sorting["by"];
+    const before = view.sorting.get(id) ?? { by: PANELS.find((panel) => panel.id === id)?.sortBy, isDescending: true };
+    view.sorting.set(id, { by, isDescending: before.by === by ? !before.isDescending : by !== "name" });
+  },
+  more: ({ view }, id) => {
+    const shown = view.shown.get(id) ?? PANELS.find((panel) => panel.id === id)?.rows ?? 5;
+    view.shown.set(id, shown + moreRows(shown));
+  },
+  fewer: ({ view }, id) => view.shown.delete(id),
+  command: ({ view: { commands } }, id) => {
+    if (!commands.delete(id)) commands.add(id);
+  },
+  open: ({ view: { open } }, value) => {
+    const [id = "", position] = value.split(":");
+    if (open.get(id) === Number(position)) open.delete(id);
+    else open.set(id, Number(position));
+  },
+  section: (page, position) => selectSection(page, Number(position)),
+};
+
+const ACTIONS: Handlers = {
   copy: (page, text) => {
     const done = (): void => toast(page, "Copied. Paste it into a terminal.");
     const refused = (): void => toast(page, "Copy failed: the browser denied clipboard access.");
@@ -64,57 +104,7 @@ const ACTIONS: Readonly<Record<string, (page: ReportPage, value: string) => void
     const { name, rows } = download(page, id, form);
     toast(page, `${name} has ${rows} rows.`);
   },
-  class: (page, digit) => {
-    const { classes } = page.selection;
-    if (!classes.delete(Number(digit))) classes.add(Number(digit));
-    page.draw();
-  },
   who: (page, who) => chooseWho(page, who === "bots" ? "bots" : "people"),
-  metric: (page, metric) => {
-    const { view } = page;
-    view.metric = view.metric === metric ? "hits" : (metric as Metric);
-    page.draw();
-  },
-  tab: (page, value) => {
-    const [id = "", tab] = value.split(":");
-    page.view.tabs.set(id, Number(tab));
-    page.view.open.delete(id);
-    page.draw();
-  },
-  sort: (page, value) => {
-    const [id = "", name] = value.split(":");
-    const by = name as Sorting["by"];
-    const before = page.view.sorting.get(id) ?? {
-      by: PANELS.find((panel) => panel.id === id)?.sortBy,
-      isDescending: true,
-    };
-    page.view.sorting.set(id, { by, isDescending: before.by === by ? !before.isDescending : by !== "name" });
-    page.draw();
-  },
-  more: (page, id) => {
-    const shown = page.view.shown.get(id) ?? PANELS.find((panel) => panel.id === id)?.rows ?? 5;
-    page.view.shown.set(id, shown + moreRows(shown));
-    page.draw();
-  },
-  fewer: (page, id) => {
-    page.view.shown.delete(id);
-    page.draw();
-  },
-  command: (page, id) => {
-    const { commands } = page.view;
-    if (!commands.delete(id)) commands.add(id);
-    page.draw();
-  },
-  open: (page, value) => {
-    const [id = "", position] = value.split(":");
-    if (page.view.open.get(id) === Number(position)) page.view.open.delete(id);
-    else page.view.open.set(id, Number(position));
-    page.draw();
-  },
-  section: (page, position) => {
-    selectSection(page, Number(position));
-    page.draw();
-  },
   goto: goTo,
   finding: (page, index) => {
     const finding = page.findings[Number(index)];

@@ -2,8 +2,9 @@
 
 import { formatBytes, formatCount, formatSeconds, formatShare } from "../figures.js";
 import { html, type Markup } from "../markup.js";
+import { HOUR } from "../time-slots.js";
 import type { Periods } from "../verdict/periods.js";
-import { HOUR, lengthText } from "../verdict/times.js";
+import { lengthText } from "../verdict/times.js";
 import { changeText } from "./panels.js";
 import { isWhole } from "./selection.js";
 import { addSums, averageTime, type CubeSums, quantile, type Sums } from "./sums.js";

@@ -2,8 +2,8 @@
 
 import type { Cube } from "../cube/cube.js";
 import { html, type Markup } from "../markup.js";
-import { DAY } from "../time-slots.js";
-import { HOUR, hourOfDay, twoDigits, WEEKDAYS, weekdayOf } from "../verdict/times.js";
+import { DAY, HOUR } from "../time-slots.js";
+import { hourOfDay, twoDigits, WEEKDAYS, weekdayOf } from "../verdict/times.js";
 import { commandOf, hoursSql } from "./commands.js";
 import { drawer, panelHead } from "./panel-view.js";
 import { isWhole } from "./selection.js";

@@ -232,7 +232,7 @@ ${bars(
   "f-a",
 )}${bars(
   slots.map((slot) => slot.clientErrors + slot.serverErrors),
-  "f-e",
+  "f-5",
 )}</svg>
 <span class="muted">${ends}; errors in red</span>
 <div class="acts">${isEmbedded() && html`<button class="btn primary" data-lines="${sql}">Show its lines</button>`}

@@ -3,10 +3,10 @@
 import type { Cube } from "../cube/cube.js";
 import { formatBytes, formatCount, formatShare } from "../figures.js";
 import { html, type Markup } from "../markup.js";
-import { DAY } from "../time-slots.js";
+import { DAY, HOUR } from "../time-slots.js";
 import { changesOf, type Finding, findingsOf } from "../verdict/findings.js";
 import { type Periods, periodsOf } from "../verdict/periods.js";
-import { dayText, HOUR, lengthText, rangeText } from "../verdict/times.js";
+import { dayText, lengthText, rangeText } from "../verdict/times.js";
 import type { Verdict } from "../verdict/verdict.js";
 import { commandOf, UNPARSED_SQL } from "./commands.js";
 import { showAddress } from "./embedding.js";

@@ -1,6 +1,15 @@
 /** Sums the cube's cells for a selection. */
 
-import { BUCKET_COUNT, bucketSeconds, type Cube, type CubeTable, NO_BUCKET, type TableName } from "../cube/cube.js";
+import { getOrCreate } from "../../base/get-or-create.js";
+import {
+  BUCKET_COUNT,
+  bucketSeconds,
+  type Cube,
+  type CubeTable,
+  memberIndexes,
+  NO_BUCKET,
+  type TableName,
+} from "../cube/cube.js";
 import type { SlotRange } from "../verdict/periods.js";
 import { hasFilters, isWhole, type Selection } from "./selection.js";
 
@@ -41,17 +50,8 @@ export class CubeSums {
   }
 
   cells(name: TableName): Cells {
-    const known = this.#cells.get(name);
-    if (known !== undefined) return known;
     const table = this.cube.tables[name] ?? NO_CELLS;
-    let index = 0;
-    const members = table.members.map((distance) => {
-      index += distance;
-      return index;
-    });
-    const cells = { ...table, members };
-    this.#cells.set(name, cells);
-    return cells;
+    return getOrCreate(this.#cells, name, () => ({ ...table, members: memberIndexes(table) }));
   }
 
   /** Visits each cell that passes the filters, regardless of its time. */
@@ -95,43 +95,34 @@ export class CubeSums {
     if (range[0] === 0 && range[1] === cube.slotCount && isWhole(selection, cube) && !hasFilters(selection)) {
       return { people: cube.visitors - cube.bots, bots: cube.bots, isEstimate: cube.areVisitorsEstimated };
     }
-    const seen = { people: new Set<number>(), bots: new Set<number>() };
-    this.#forEachVisit(range, (entry) => {
-      const isBot = ((cube.who.kinds[entry] ?? 0) & 1) === 1;
-      seen[isBot ? "bots" : "people"].add(cube.who.visitors[entry] ?? 0);
-    });
-    return { people: seen.people.size / cube.who.share, bots: seen.bots.size / cube.who.share, isEstimate };
+    const [people = 0, bots = 0] = this.#countVisitors(range, 2, (entry) => (cube.who.kinds[entry] ?? 0) & 1);
+    return { people, bots, isEstimate };
   }
 
-  /** Counts people and bots per slot. */
-  visitorsBySlot(): readonly { readonly people: number; readonly bots: number }[] {
+  /** Counts people or bots per slot. */
+  visitorsBySlot(kind: "people" | "bots"): readonly number[] {
     const { who, slotCount } = this.cube;
-    const found = Array.from({ length: slotCount }, () => ({ people: new Set<number>(), bots: new Set<number>() }));
-    this.#forEachVisit([0, slotCount], (entry) => {
-      const slot = found[who.slots[entry] ?? 0];
-      slot?.[((who.kinds[entry] ?? 0) & 1) === 1 ? "bots" : "people"].add(who.visitors[entry] ?? 0);
-    });
-    return found.map(({ people, bots }) => ({ people: people.size / who.share, bots: bots.size / who.share }));
+    const isCounted = (entry: number): boolean => ((who.kinds[entry] ?? 0) & 1) === Number(kind === "bots");
+    return this.#countVisitors([0, slotCount], slotCount, (entry) => (isCounted(entry) ? who.slots[entry] : undefined));
   }
 
   /** Counts visitors per member, with all other members last. Undefined if the table has no visitor data. */
   visitorsByMember(name: TableName, range: SlotRange): readonly number[] | undefined {
-    const { who } = this.cube;
-    const members = who.members[name];
-    if (members === undefined) return undefined;
-    const found = Array.from({ length: this.cells(name).names.length + 1 }, () => new Set<number>());
-    this.#forEachVisit(range, (entry) => found[members[entry] ?? -1]?.add(who.visitors[entry] ?? 0));
-    return found.map((visitors) => visitors.size / who.share);
+    const members = this.cube.who.members[name];
+    return members && this.#countVisitors(range, this.cells(name).names.length + 1, (entry) => members[entry]);
   }
 
-  #forEachVisit([from, to]: SlotRange, visit: (entry: number) => void): void {
+  /** Counts the distinct visitors that pass the filters, in each of `groups` groups. */
+  #countVisitors([from, to]: SlotRange, groups: number, groupOf: (entry: number) => number | undefined): number[] {
     const { who } = this.cube;
     const [kinds, sections] = [this.#kinds(), this.#sections()];
-    for (let entry = 0; entry < who.visitors.length; entry += 1) {
+    const found = Array.from({ length: groups }, () => new Set<number>());
+    for (const [entry, visitor] of who.visitors.entries()) {
       const slot = who.slots[entry] ?? 0;
       if (slot < from || slot >= to) continue;
-      if (kinds[who.kinds[entry] ?? 0] && sections[who.sections[entry] ?? 0]) visit(entry);
+      if (kinds[who.kinds[entry] ?? 0] && sections[who.sections[entry] ?? 0]) found[groupOf(entry) ?? -1]?.add(visitor);
     }
+    return found.map((visitors) => visitors.size / who.share);
   }
 
   /** Returns which request kinds pass the filters. See `CubeTable.kinds`. */

@@ -1,10 +1,11 @@
 /** The timeline: bars for the chosen metric, a separate lane for errors, and the selection. */
 
+import { widthText } from "../../charts/units.js";
 import { formatBytes, formatCount, formatSeconds } from "../figures.js";
 import { html, type Markup } from "../markup.js";
-import { DAY } from "../time-slots.js";
+import { DAY, HOUR } from "../time-slots.js";
 import type { Periods } from "../verdict/periods.js";
-import { clockText, dayText, HOUR, monthName, monthsBetween, yearOf } from "../verdict/times.js";
+import { clockText, dayText, monthName, monthsBetween, yearOf } from "../verdict/times.js";
 import { isWhole } from "./selection.js";
 import { type CubeSums, quantile, type Sums } from "./sums.js";
 import type { Metric, View } from "./view.js";
@@ -39,12 +40,7 @@ function layersOf(sums: CubeSums, slots: readonly Sums[], metric: Metric): reado
       return [of("f-a", ({ hits, bots }) => hits - bots), of("f-b", ({ bots }) => bots)];
     case "people":
     case "bots":
-      return [
-        {
-          values: sums.visitorsBySlot().map((visitors) => visitors[metric]),
-          style: metric === "bots" ? "f-b2" : "f-a",
-        },
-      ];
+      return [{ values: sums.visitorsBySlot(metric), style: metric === "bots" ? "f-b" : "f-a" }];
     case "serverErrors":
       return [of("f-5", ({ serverErrors }) => serverErrors)];
     case "clientErrors":
@@ -175,17 +171,7 @@ function errorLane(sums: CubeSums, slots: readonly Sums[], geometry: Geometry, {
 }
 
 /** For example, `per hour`. */
-export function slotText(seconds: number): string {
-  const texts: Readonly<Record<number, string>> = {
-    60: "per minute",
-    300: "per 5 minutes",
-    900: "per 15 minutes",
-    [HOUR]: "per hour",
-    [6 * HOUR]: "per 6 hours",
-    [DAY]: "per day",
-  };
-  return texts[seconds] ?? "per week";
-}
+export const slotText = (seconds: number): string => `per ${widthText({ ms: seconds * 1000 })}`;
 
 function timeAxis({ cube }: CubeSums, { left, slotWidth }: Geometry, { top, bottom, width }: Frame): Markup {
   const end = cube.start + cube.slotCount * cube.slotSeconds;

@@ -5,7 +5,7 @@ import { displayWidth, safeText } from "../../base/safe-text.js";
 import { isNumeric } from "../../engine/front/display.js";
 import { type CustomPanel, customRows } from "../custom-panels.js";
 import { type Paint, rule } from "./terminal-style.js";
-import { bar, leftAligned, rightAligned } from "./terminal-text.js";
+import { bar, leftAligned } from "./terminal-text.js";
 
 const BAR_WIDTH = 10;
 const NARROWEST_TEXT = 8;
@@ -32,7 +32,7 @@ export function customPanelLines(panel: CustomPanel, width: number, paint: Paint
     cells
       .map((cell, place) =>
         isNumeric(columns[place]?.type ?? "string")
-          ? rightAligned(cell, widths[place] ?? 0)
+          ? cell.padStart(widths[place] ?? 0)
           : leftAligned(cell, widths[place] ?? 0),
       )
       .join("  ");

@@ -18,7 +18,7 @@ import {
 import { customPanelLines } from "./terminal-custom.js";
 import { exampleLines, examplesOf } from "./terminal-examples.js";
 import { type Paint, renderBlocks, rule, type TerminalOptions } from "./terminal-style.js";
-import { bar, leftAligned, rightAligned, sparkline } from "./terminal-text.js";
+import { bar, leftAligned, sparkline } from "./terminal-text.js";
 import { findingLines, SIGNS, verdictLines, wrapped } from "./terminal-verdict.js";
 
 /** Returns the whole report, with a trailing newline. If its verdict would scroll away, it is repeated at the end. */
@@ -74,7 +74,7 @@ function figureLines(figures: readonly Figure[], width: number, paint: Paint): r
 
 function panelLines(panel: Panel, summary: Report["summary"], width: number, paint: Paint): readonly string[] {
   const columns = columnsOf(panel, summary, width);
-  const titles = columns.figures.map(({ title, width: cells }) => rightAligned(title, cells));
+  const titles = columns.figures.map(({ title, width: cells }) => title.padStart(cells));
   return [
     rule(panel.title, subtitleOf(panel, summary), width, paint),
     paint("dim", [...titles, columns.barTitle].join("  ")),
@@ -130,7 +130,7 @@ function fittingFigures(figures: Columns["figures"], width: number): Columns["fi
 }
 
 function rowLine(panel: Panel, row: PanelRow, columns: Columns, paint: Paint): string {
-  const start = columns.figures.map(({ text, width }) => rightAligned(text(row), width)).join("  ");
+  const start = columns.figures.map(({ text, width }) => text(row).padStart(width)).join("  ");
   const graph =
     row.hours === undefined
       ? bar(columns.highest === 0 ? 0 : measureOf(row) / columns.highest, columns.bar)
@@ -147,7 +147,7 @@ const LEVEL_SIGNS = { error: SIGNS.bad, warning: SIGNS.warn, other: [" ", "dim"]
 
 /** Renders a message template across the full width, wrapped over several lines. */
 function messageLines(row: PanelRow, { figures }: Columns, width: number, paint: Paint): readonly string[] {
-  const start = figures.map((figure) => rightAligned(figure.text(row), figure.width)).join("  ");
+  const start = figures.map((figure) => figure.text(row).padStart(figure.width)).join("  ");
   const [sign, tone] = LEVEL_SIGNS[row.level ?? "other"];
   const [first = "", ...rest] = wrapped(printedLabel(row), width - displayWidth(start) - 4, MAX_MESSAGE_LINES);
   const indent = " ".repeat(displayWidth(start) + 4);

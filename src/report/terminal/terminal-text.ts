@@ -8,9 +8,6 @@ export function leftAligned(text: string, width: number): string {
   return fitting + " ".repeat(width - displayWidth(fitting));
 }
 
-/** Right-aligns text in at least `width` columns. Numbers are never truncated. */
-export const rightAligned = (text: string, width: number): string => text.padStart(width);
-
 const EIGHTHS = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
 
 /**

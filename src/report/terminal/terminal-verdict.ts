@@ -6,7 +6,7 @@ import type { Tone } from "../report-texts.js";
 import type { Change } from "../verdict/findings.js";
 import { caveatsOf, noChangesText, type Verdict } from "../verdict/verdict.js";
 import type { Paint } from "./terminal-style.js";
-import { leftAligned, rightAligned } from "./terminal-text.js";
+import { leftAligned } from "./terminal-text.js";
 
 /** Every tone has a symbol, so that color is never the only cue. */
 export const SIGNS: Readonly<Record<Verdict["tone"], readonly [sign: string, tone: Tone]>> = {
@@ -52,7 +52,7 @@ function changeLines(changes: readonly Change[], width: number): readonly string
   const rest = width - what - before - now - "  ↑     →  ".length;
   const name = Math.min(rest, Math.max(...changes.map((move) => displayWidth(safeText(move.name)))));
   return changes.map((move) => {
-    const figures = `${rightAligned(formatCount(move.before), before)} → ${rightAligned(formatCount(move.now), now)}`;
+    const figures = `${formatCount(move.before).padStart(before)} → ${formatCount(move.now).padStart(now)}`;
     const arrow = move.now > move.before ? "↑" : "↓";
     return `  ${arrow} ${leftAligned(safeText(move.name), name)}  ${leftAligned(move.what, what)}  ${figures}`;
   });

@@ -3,8 +3,9 @@
 import { sum } from "../../analysis/series/statistics.js";
 import { formatCount, formatSeconds, formatShare } from "../figures.js";
 import type { SlotGrid } from "../time-slots.js";
+import { HOUR } from "../time-slots.js";
 import type { SlotRange } from "./periods.js";
-import { clockText, dayText, HOUR } from "./times.js";
+import { clockText, dayText } from "./times.js";
 
 export interface Finding {
   readonly tone: "bad" | "warn";

@@ -1,7 +1,7 @@
 /** Chooses the periods to compare: the selection or the end of the log, and an earlier period of the same length. */
 
-import { DAY, type SlotGrid } from "../time-slots.js";
-import { HOUR, lengthText } from "./times.js";
+import { DAY, HOUR, type SlotGrid, WEEK } from "../time-slots.js";
+import { lengthText } from "./times.js";
 
 /** A half-open range of slots. */
 export type SlotRange = readonly [from: number, to: number];
@@ -18,7 +18,6 @@ export interface Periods {
   readonly text: string;
 }
 
-const WEEK = 7 * DAY;
 const LENGTHS = [28 * DAY, WEEK, DAY, 6 * HOUR, HOUR, HOUR / 2, HOUR / 4, HOUR / 12];
 /** The last slot is excluded if it extends past the log by more than this fraction of the period. */
 const MAX_MISSING = 0.05;

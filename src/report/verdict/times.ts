@@ -1,10 +1,8 @@
 /** Formats times and durations. All times are seconds since 1970 in the cube's time zone. */
 
 import { MONTH_ABBREVIATIONS } from "../../base/time-units.js";
-import { DAY } from "../time-slots.js";
+import { DAY, HOUR, MINUTE } from "../time-slots.js";
 
-export const HOUR = 3600;
-const MINUTE = 60;
 export const WEEKDAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"] as const;
 
 const dateOf = (seconds: number): Date => new Date(seconds * 1000);
