@@ -32,11 +32,8 @@ export async function collectPage(
   const sql = `SELECT _raw FROM unparsed() LIMIT ${Math.min(MAX_UNPARSED_LINES, report.summary.unparsed)}`;
   // Unparsed lines cannot be anonymized.
   const areLinesShown = report.summary.unparsed > 0 && options.isAnonymous !== true;
-  const unparsed = areLinesShown ? await (options.runAllTime ?? run)({ sql }) : undefined;
-  const unparsedLines =
-    unparsed === undefined
-      ? []
-      : rowsOf(unparsed.table).map((row) => fitWidth(row.text("_raw") ?? "", LONGEST_UNPARSED_LINE));
+  const unparsed = areLinesShown ? rowsOf((await (options.runAllTime ?? run)({ sql })).table) : [];
+  const unparsedLines = unparsed.map((row) => fitWidth(row.text("_raw") ?? "", LONGEST_UNPARSED_LINE));
   const source = {
     parameters: options,
     summary: report.summary,

@@ -4,12 +4,10 @@
  */
 
 import { Baseline, type Spread } from "../series/baseline.js";
+import type { Histogram } from "../series/episodes.js";
 import { sum } from "../series/statistics.js";
 
-export interface Series {
-  /** The start of the first bucket, in milliseconds since 1970 UTC. */
-  readonly startMs: number;
-  readonly stepMs: number;
+export interface Series extends Pick<Histogram, "startMs" | "stepMs"> {
   /** One value per bucket. Null means unknown, which differs from a count of zero. */
   readonly values: readonly (number | null)[];
   readonly kind: keyof typeof SCALES;

@@ -5,14 +5,13 @@ import type { ResultTable } from "../../job/result.js";
 import type { Spread } from "../series/baseline.js";
 import { type Buckets, bucketsOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
 import type { Histogram } from "../series/find-onset.js";
+import type { RecordScope } from "../series/origins-query.js";
 import { countsOf, rowsByBucket } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
 import { withoutStrays } from "../strays.js";
 import { canJudge, type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
 
-export interface SeriesScope extends LogSpan {
-  /** A SQL condition that limits the records. */
-  readonly where?: string | undefined;
+export interface SeriesScope extends LogSpan, Pick<RecordScope, "where"> {
   /** SQL for a duration in milliseconds, if the log has one. */
   readonly duration?: string | undefined;
 }

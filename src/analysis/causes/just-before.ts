@@ -1,6 +1,6 @@
 /** The messages that first appeared just before an incident, and the one among them that looks most like a change. */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
@@ -99,7 +99,7 @@ export function firstRecordsOf({ rows }: Pick<ResultTable, "rows">, onset: Onset
   });
   const byTime = (left: (typeof near)[number], right: (typeof near)[number]): number =>
     left.ownMs - right.ownMs || left.record.offset - right.record.offset;
-  const ranked = [...groupBy(near.sort(byTime), ({ pattern }) => pattern).values()]
+  const ranked = groupsOf(near.sort(byTime), ({ pattern }) => pattern)
     .map(([first]) => first)
     .sort((left, right) => right.points - left.points);
   const listed = ranked

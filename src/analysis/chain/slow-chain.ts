@@ -1,6 +1,6 @@
 /** Finds the service that spent the additional time of slow requests, in a sample of whole traces. */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupBy, groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
 import { fraction, sum } from "../series/statistics.js";
@@ -49,7 +49,7 @@ function growthsOf(charges: readonly Charge[], slow: ReadonlySet<string>): reado
 /** Sums the additional time without the two worst traces, so that one stall elsewhere cannot decide the origin. */
 function typicalTotal(growths: readonly Growth[], traces: number): number {
   const delays = growths.flatMap(({ now, usualMs }) => now.map(({ span, ms }) => ({ span, ms: ms - usualMs })));
-  const totals = [...groupBy(delays, ({ span }) => span.trace).values()].map((own) => sum(own.map(({ ms }) => ms)));
+  const totals = groupsOf(delays, ({ span }) => span.trace).map((own) => sum(own.map(({ ms }) => ms)));
   return sum(totals.sort((left, right) => right - left).slice(Math.min(2, Math.floor(traces / 4))));
 }
 
@@ -74,7 +74,7 @@ function chainOfSpans(records: readonly Span[], slow: ReadonlySet<string>): Chai
     const isStarved = calleesOf(alike, span) > Math.max(1, calleesOf(edges, span) / 2);
     return isStarved || alike.some((call) => call.callee?.service === span.service) ? span : callee;
   };
-  const payers = [...groupBy(growths, (growth) => payerOf(growth).service).values()]
+  const payers = groupsOf(growths, (growth) => payerOf(growth).service)
     .map((own) => ({
       largest: own[0],
       allMs: sum(own.map((one) => one.totalMs)),
@@ -89,7 +89,7 @@ function chainOfSpans(records: readonly Span[], slow: ReadonlySet<string>): Chai
   const call = callee === origin ? `a call from ${first.largest.span.service}` : `a call to ${callee?.service}`;
   const what = callee === undefined ? (origin.operation ?? "a span") : call;
   const message = `${what} spends ${msText(meanMs)} ${callee ? "in transit" : "of its own"}${usualMs > 0 ? ` instead of ${msText(usualMs)}` : ""}`;
-  const callers = [...groupBy(ancestorsOf(origin), ({ service }) => service).values()]
+  const callers = groupsOf(ancestorsOf(origin), ({ service }) => service)
     .map((own) => own.at(-1) ?? own[0])
     .filter(({ service }) => service !== origin.service)
     .map((span) => ({ ...span, message: `${span.operation ?? "a span"} took ${msText(span.durationMs ?? 0)}` }));

@@ -1,7 +1,7 @@
 /** The kinds of errors in some logs. A kind is one identity in one service; see series/identity.ts. */
 
 import { getOrCreate } from "../../base/get-or-create.js";
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import { typeOfSignature } from "../../job/exception-columns.js";
@@ -88,7 +88,7 @@ function kindOfRow(row: readonly Value[], services: Services): ErrorKind {
 }
 
 function combined(parts: readonly ErrorKind[]): readonly ErrorKind[] {
-  return [...groupBy(parts, kindKey).values()].map((own) => ({
+  return groupsOf(parts, kindKey).map((own) => ({
     ...own[0],
     count: sum(own.map(({ count }) => count)),
     lastMs: Math.max(...own.map(({ lastMs }) => lastMs)),

@@ -1,6 +1,6 @@
 /** Folds the rows of one failure into an event: a stack trace with a header on each line, or an error and its details. */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { isFrameWithHeader } from "../../engine/front/formats.js";
 import type { LogFile } from "../series/dimensions.js";
 
@@ -28,8 +28,8 @@ export const isFrame = (message: string): boolean => isFrameWithHeader({ header:
 
 /** Returns the events, each with its first line first. `lines` may be of several files, and in any order. */
 export function foldLines<Row extends Line>(lines: readonly Row[]): readonly (readonly [Row, ...Row[]])[] {
-  return [...groupBy(lines, ({ node, path }) => `${node} ${path}`).values()].flatMap((own) =>
-    foldFile(own.sort((left, right) => left.offset - right.offset)),
+  return groupsOf(lines, ({ node, path }) => `${node} ${path}`).flatMap((own) =>
+    foldFile(own.toSorted((left, right) => left.offset - right.offset)),
   );
 }
 

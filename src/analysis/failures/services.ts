@@ -1,7 +1,7 @@
 /** Names the service that wrote a record: by a field, by its pod or container, by its directory, or by the name of its log. */
 
 import { getOrCreate } from "../../base/get-or-create.js";
-import { groupBy } from "../../base/group-by.js";
+import { groupBy, groupsOf } from "../../base/group-by.js";
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import { fieldTerm, literalRegex } from "../../engine/front/search.js";
 import { parsePodPath, workloadOfName } from "../../job/pods.js";
@@ -58,11 +58,11 @@ export class Services {
       for (const [name, own] of replicas)
         for (const one of own) this.#roles.set(one, replicas.length > 1 ? role : name);
     }
-    const logs = [...groupBy(files, (file) => this.#logOf(file)).values()];
+    const logs = groupsOf(files, (file) => this.#logOf(file));
     const shared = logs.filter((own) => 2 * new Set(own.map((file) => this.#machineOf(file))).size > machines.size);
     this.#namesLogs = (files.some(({ node }) => node !== null) ? logs : shared).length > 1;
     const local = files.filter(({ node, path }) => node === null && parsePodPath(path) === undefined);
-    const namesakes = [...groupBy(local, ({ path }) => stemOf(path)).values()];
+    const namesakes = groupsOf(local, ({ path }) => stemOf(path));
     this.#isOneMachine =
       local.length === files.length &&
       this.#machine?.isFile === false &&
@@ -78,7 +78,7 @@ export class Services {
   /** Returns the name of the replica that writes a file, or undefined if its service has only one. */
   instanceOf({ node, path }: LogFile): string | undefined {
     this.#instances ??= new Map(
-      [...groupBy(this.#files, (file) => this.nameOf(file)).values()].flatMap((own) => this.#instancesOf(own)),
+      groupsOf(this.#files, (file) => this.nameOf(file)).flatMap((own) => this.#instancesOf(own)),
     );
     return this.#instances.get(`${node} ${path}`);
   }

@@ -1,6 +1,6 @@
 /** Detects the machines and logs that are silent, and those that were. */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
@@ -30,7 +30,7 @@ export const silences: Detector = async (survey) => {
     const search = (node && machine?.search(node)) ?? searchOf(origin);
     return { ...origin, ...period, field, value, origin, search, isMachine: field === "node" || field === "host" };
   });
-  const distinct = [...groupBy(all, ({ value }) => value).values()];
+  const distinct = groupsOf(all, ({ value }) => value);
   return { outages: (await Promise.all(distinct.map(([first]) => unexplained(first, survey)))).flat() };
 };
 

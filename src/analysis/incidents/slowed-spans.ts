@@ -3,7 +3,7 @@
  * the children's time, and because one name such as `HTTP GET` covers calls to many services.
  */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
 import { spanTree } from "../chain/span-tree.js";
@@ -43,7 +43,7 @@ export const slowedSpans: Detector = async (survey, earlier) => {
   const traces = tracesIn(await ask(traceSampleSql(columns, whole, "true", MAX_TRACES)), MAX_SPANS);
   const spans = (await readSpans(survey, traces, whole)).filter(({ durationMs }) => durationMs !== undefined);
   const operationOf = ({ span, callee }: Charge): string => callee?.service ?? `${span.service}\n${span.operation}`;
-  const [shift] = [...groupBy(spans.map(spanTree(spans).chargeOf), operationOf).values()]
+  const [shift] = groupsOf(spans.map(spanTree(spans).chargeOf), operationOf)
     .flatMap((own) => clearestShift(own) ?? [])
     .sort((left, right) => right.sigmas - left.sigmas);
   const first = shift?.slow[0]?.span;
@@ -67,7 +67,7 @@ export const slowedSpans: Detector = async (survey, earlier) => {
 
 /** A two-sample t-test on the logarithms, at every split. The spans of one trace are not independent, so one counts. */
 function clearestShift(charges: readonly Charge[]): Shift | undefined {
-  const sample = [...groupBy(charges, ({ span }) => span.trace).values()].map(([first]) => first);
+  const sample = groupsOf(charges, ({ span }) => span.trace).map(([first]) => first);
   const logarithms = sample.map(({ ms }) => Math.log(1 + ms));
   const [total, squares] = [new RangeSums(logarithms), new RangeSums(logarithms.map((value) => value ** 2))];
   const { length } = sample;

@@ -1,7 +1,7 @@
 /** Evaluates alert rules. A live evaluation and a backtest run the same queries, over one tick or many. */
 
 import { definedOnly } from "../../base/defined-only.js";
-import { groupBy } from "../../base/group-by.js";
+import { type Group, groupBy } from "../../base/group-by.js";
 import { messageOf } from "../../base/message-of.js";
 import { MINUTE_MS } from "../../base/time-units.js";
 import type { AlertRule } from "../../job/alert-rule.js";
@@ -62,16 +62,13 @@ export async function observeRules(
 ): Promise<readonly (Observer | Error)[]> {
   const observers = new Map<AlertRule, Observer | Error | undefined>();
   const failure = (error: unknown): Error => new Error(messageOf(error), { cause: error });
-  const gapsByRule = new Map<AlertRule, readonly LogGap[]>();
-  const absentByRule = new Map<AlertRule, Absences>();
-  const runFor = (some: readonly EvaluatedRule[]): RunRuleQuery => {
+  const lacking = new Map<AlertRule, { readonly gaps: readonly LogGap[]; readonly absent: Absences }>();
+  const runFor = (some: Group<EvaluatedRule>): RunRuleQuery => {
     const [first] = some;
-    const own = first === undefined ? run : inFormat(forRule(run, first, spanOf(first)), evaluationFormatOf(first));
-    const gaps: LogGap[] = [];
-    for (const rule of some) gapsByRule.set(rule, gaps);
-    const absent: Absences = new Map();
-    for (const rule of some) absentByRule.set(rule, absent);
-    return collectingGaps(allowingMissing(own, first?.allowMissing, absent), gaps);
+    const own = inFormat(forRule(run, first, spanOf(first)), evaluationFormatOf(first));
+    const [gaps, absent]: [LogGap[], Absences] = [[], new Map()];
+    for (const rule of some) lacking.set(rule, { gaps, absent });
+    return collectingGaps(allowingMissing(own, first.allowMissing, absent), gaps);
   };
   for (const rule of rules) {
     const { condition } = rule;
@@ -98,15 +95,10 @@ export async function observeRules(
   }
   return rules.map((rule) => {
     const observer = observers.get(rule) ?? new Error("the rule needs a newer version of logmr");
-    return observer instanceof Error
-      ? observer
-      : namingAbsent(
-          notingShortWindow(
-            rule,
-            withGaps(rule, withValuesAsCounts(rule, observer, spanOf(rule)), gapsByRule.get(rule) ?? []),
-          ),
-          absentByRule.get(rule),
-        );
+    if (observer instanceof Error) return observer;
+    const { gaps = [], absent } = lacking.get(rule) ?? {};
+    const counted = withValuesAsCounts(rule, observer, spanOf(rule));
+    return namingAbsent(notingShortWindow(rule, withGaps(rule, counted, gaps)), absent);
   });
 }
 

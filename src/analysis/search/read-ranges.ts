@@ -2,7 +2,7 @@
 
 import { countBefore } from "../../base/binary-search.js";
 import { getOrCreate } from "../../base/get-or-create.js";
-import { groupBy } from "../../base/group-by.js";
+import { groupBy, groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { fileKeyOf, type LogRecord, type RecordPosition, recordOf } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
@@ -90,9 +90,9 @@ const widened = ({ node, file, start, end }: FileRange): FileRange => ({
 
 /** Sorts the ranges of each file, and merges those that overlap. Files with the same single range become adjacent. */
 function coalesce(ranges: readonly FileRange[]): readonly FileRange[] {
-  const files = [...groupBy(ranges.map(widened), fileKeyOf).values()].map((ofFile) => {
+  const files = groupsOf(ranges.map(widened), fileKeyOf).map((ofFile) => {
     const merged: FileRange[] = [];
-    for (const range of ofFile.sort(byPosition)) {
+    for (const range of ofFile.toSorted(byPosition)) {
       const last = merged.at(-1);
       if (last === undefined || range.start > last.end + MAX_GAP_BYTES) merged.push(range);
       else merged[merged.length - 1] = { ...last, end: Math.max(last.end, range.end) };

@@ -3,7 +3,7 @@
  * Memory does not depend on how many values a field has.
  */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/formats.js";
 import type { ResultColumn, Value } from "../../job/result.js";
@@ -163,8 +163,8 @@ function categoriesIn(occurrences: readonly FieldValue[], minCount: number): rea
 function frequent(occurrences: readonly FieldValue[], minCount: number, maxValues = MAX_VALUES): readonly Candidates[] {
   const usable = occurrences.filter(({ value }) => value.trim() !== "" && value.length <= MAX_VALUE_LENGTH);
   // SQL text cannot express invalid UTF-8, which a sample shows as U+FFFD.
-  const kept = [...groupBy(usable, ({ dimension }) => dimension.sql).values()]
-    .flatMap((own) => [...groupBy(own, ({ value }) => value).values()])
+  const kept = groupsOf(usable, ({ dimension }) => dimension.sql)
+    .flatMap((own) => groupsOf(own, ({ value }) => value))
     .filter((own) => own.length >= minCount && !/[\n\0\uFFFD]/.test(own[0].value))
     .sort((left, right) => right.length - left.length);
   return united(kept.map(([{ dimension, value }]) => ({ dimension, values: [value] }))).map(({ dimension, values }) => {
@@ -174,7 +174,7 @@ function frequent(occurrences: readonly FieldValue[], minCount: number, maxValue
 
 /** Returns each dimension once, with all of its values, in the order of first occurrence. */
 function united(lists: readonly Candidates[]): readonly Candidates[] {
-  const groups = [...groupBy(lists, ({ dimension }) => dimension.sql).values()];
+  const groups = groupsOf(lists, ({ dimension }) => dimension.sql);
   return groups.map((own) => ({ ...own[0], values: [...new Set(own.flatMap(({ values }) => values))] }));
 }
 

@@ -6,13 +6,13 @@ import { gapsOfNotes, type LogGap } from "../../job/gaps.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { FRAME_MESSAGE, IS_ERROR, IS_ERROR_BY_WORDS, THROWN_MESSAGE } from "../error-conditions.js";
 import { type Answers, runNamed } from "../run-named.js";
-import type { QueryAnswer, RecordTable, RunQuery } from "../run-query.js";
+import type { QueryAnswer, RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
 import { whereClause } from "./buckets.js";
 import { coarsened, DETAILED_MS, detailedBucketSql, MERGES, type Merge } from "./detailed-buckets.js";
 import type { Histogram } from "./find-onset.js";
 import { IDENTITY_SQL, SIGNATURE, thrownMessageSql } from "./identity.js";
-import { originsQuery } from "./origins-query.js";
+import { originsQuery, type RecordScope } from "./origins-query.js";
 import { sum } from "./statistics.js";
 import { THROWN_KEY_SQL } from "./thrown-key.js";
 import { undatedLinesSql } from "./undated-query.js";
@@ -31,11 +31,7 @@ export const CLASSES_PER_DOUBLING = 2;
 const TROUBLE = "_level IN ('warn', 'error', 'fatal')";
 
 /** What the first scan counts. */
-export interface Measures {
-  /** A SQL condition that limits the records. */
-  readonly where?: string | undefined;
-  /** What the first scan reads. The default is `logs`. */
-  readonly table?: RecordTable | undefined;
+export interface Measures extends RecordScope {
   /** The first scan counts by the second around this time, so that a short log needs no other. */
   readonly detailedMs?: number | undefined;
   /** Selects the matches. */
@@ -57,9 +53,6 @@ export interface Measures {
     | undefined;
   /** The only values of `_file` that have durations, if the first scan has shown them. */
   readonly durationFiles?: readonly string[] | undefined;
-  readonly hasNodes: boolean;
-  /** SQL for the machine that wrote a record, if the log names it. */
-  readonly host?: string | undefined;
 }
 
 export interface Grid extends Pick<Histogram, "startMs" | "stepMs" | "gaps"> {

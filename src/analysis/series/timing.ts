@@ -67,12 +67,16 @@ export async function durationFieldsOf(run: RunQuery, columns: readonly Field[],
   return [...among(columns), ...among(await numbersInText(run, columns))].slice(0, MAX_FIELDS);
 }
 
+/** Takes the result of {@link TEXT_SAMPLE_SQL}. Returns each field inside the text with its values. */
+export function valuesInText({ rows }: ResultTable): readonly (readonly [name: string, values: readonly string[]])[] {
+  const pairs = rows.flatMap(([raw, message]) => [...embeddedValuesOf({ raw: String(raw), message: String(message) })]);
+  return [...groupBy(pairs, ([name]) => name)].map(([name, own]) => [name, own.map(([, value]) => value)]);
+}
+
 /** Returns the frequent fields inside the text that have numbers, as in `{"duration_ms":12}` or `took=1.2s`. */
 async function numbersInText(run: RunQuery, columns: readonly Field[]): Promise<readonly Field[]> {
-  const { rows } = (await run({ sql: TEXT_SAMPLE_SQL })).table;
-  const pairs = rows.flatMap(([raw, message]) => [...embeddedValuesOf({ raw: String(raw), message: String(message) })]);
-  return [...groupBy(pairs, ([name]) => name)].flatMap(([name, own]): Field | [] => {
-    const values = own.map(([, value]) => value);
+  const { table } = await run({ sql: TEXT_SAMPLE_SQL });
+  return valuesInText(table).flatMap(([name, values]): Field | [] => {
     const isColumn = columns.some((column) => column.name.toLowerCase() === name.toLowerCase());
     if (isColumn || values.length < MIN_SAMPLED || !values.every((value) => /^[\d.]+ ?(?:[nu\u00b5m]?s)?$/.test(value)))
       return [];

@@ -1,6 +1,6 @@
 /** Says what an analysis could not decide or check. */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import type { Clock } from "../causes/summary.js";
 import { ERROR_WORDS } from "../error-conditions.js";
 import type { Counted } from "../failures/count-failures.js";
@@ -46,7 +46,7 @@ export const kindLimitSentences = ({ kinds = [] }: Timeline): readonly string[] 
 
 /** Mentions the largest blip of each kind. */
 export const blipSentences = (blips: readonly Surge[], { noun, timing }: MatchWords, clock: Clock): readonly string[] =>
-  [...groupBy(blips, ({ thresholdMs, restarted }) => restarted ?? thresholdMs === undefined).values()].map((own) => {
+  groupsOf(blips, ({ thresholdMs, restarted }) => restarted ?? thresholdMs === undefined).map((own) => {
     const { thresholdMs, onsetMs, rise, restarted } = own.reduce((a, b) => (b.rise.matches > a.rise.matches ? b : a));
     const size = `${countText(rise.matches)} in all${own.length > 1 ? `, the largest of ${own.length} blips` : ""}`;
     if (restarted !== undefined)

@@ -1,9 +1,9 @@
 /** Chooses the fields inside text whose values are worth counting, from the newest records. */
 
 import { isDimension } from "../../analysis/series/fields.js";
-import { TEXT_SAMPLE_SQL } from "../../analysis/series/timing.js";
+import { TEXT_SAMPLE_SQL, valuesInText } from "../../analysis/series/timing.js";
 import type { Snapshot } from "../../client/query-client.js";
-import { EMBEDDED_PREFIX, embeddedValuesOf } from "../../engine/front/formats.js";
+import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { embeddedSearchName, fieldNamesOf, type Search } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 
@@ -22,16 +22,9 @@ export const embeddedSampleSql = ({ fields, traits }: Snapshot): string | undefi
 /** Returns columns with {@link EMBEDDED_PREFIX}: the fields that the search tests, and then the most frequent ones with few values. */
 export function embeddedFacets({ fields }: Snapshot, search: Search, sample: ResultTable): readonly string[] {
   const columns = new Set([...fields].map((name) => name.toLowerCase()));
-  const values = new Map<string, string[]>();
-  for (const [raw, message] of sample.rows) {
-    for (const [name, value] of embeddedValuesOf({ raw: String(raw), message: String(message) })) {
-      if (!values.has(name)) values.set(name, []);
-      values.get(name)?.push(value);
-    }
-  }
   const searched = new Set(fieldNamesOf(search));
   const isSearched = (name: string): boolean => searched.has(embeddedSearchName(name));
-  return [...values]
+  return valuesInText(sample)
     .filter(([name, all]) => {
       if (columns.has(name.toLowerCase()) || !/^[\w.@-]+$/.test(name)) return false;
       const distinct = new Set(all).size;

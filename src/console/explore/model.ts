@@ -1,6 +1,7 @@
 /** The events that the Explore routes send. Times are milliseconds since 1970 UTC. */
 
 import type { Shortfall } from "../../analysis/shortfall.js";
+import type { RecordPosition } from "../../engine/front/search.js";
 import type { ContainerNames } from "../../job/containers.js";
 import type { NoteLines } from "../../job/note.js";
 
@@ -11,12 +12,7 @@ export interface Interval {
   readonly untilMs: number;
 }
 
-export interface LinePosition {
-  /** Null for a local file or a shared source. */
-  readonly node: string | null;
-  readonly file: string;
-  readonly offset: number;
-}
+export type LinePosition = Pick<RecordPosition, "node" | "file" | "offset">;
 
 /** A record, prepared for one row of a list. Long texts are truncated. */
 export interface Line extends LinePosition {

@@ -3,6 +3,7 @@
 import { runNamed } from "../../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../../analysis/run-query.js";
 import { assert } from "../../base/assert.js";
+import { definedOnly } from "../../base/defined-only.js";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { NO_COUNTRY } from "../country-names.js";
@@ -43,16 +44,8 @@ export async function collectCube(run: RunQuery, source: CubeSource): Promise<Om
   const found = [...rows].map(([name, cells]) => {
     const { maxMembers: max, nameOf, sql, where } = MEMBERS[name];
     const rule = { known: known.get(name), distinct: members.get(name)?.groups, maxMembers: max, nameOf };
-    const condition = where?.(parameters, ownSites);
-    return [
-      name,
-      {
-        ...tableOf(cells, grid, rule),
-        ...countedVisitors(name, source.panels),
-        sql: sql(parameters),
-        ...(condition === undefined ? {} : { where: condition }),
-      },
-    ] as const;
+    const table = { ...tableOf(cells, grid, rule), ...countedVisitors(name, source.panels), sql: sql(parameters) };
+    return [name, { ...table, ...definedOnly({ where: where?.(parameters, ownSites) }) }] as const;
   });
   const cells = { total: { ...total, sql: "" }, ...Object.fromEntries(found) } as Readonly<
     Record<TableName, CubeTable>

@@ -9,6 +9,7 @@ import { commandOf } from "./commands.js";
 import { decoded } from "./decode.js";
 import { isEmbedded, openLines, showAddress } from "./embedding.js";
 import { rowLinesSql } from "./log-lines.js";
+import { timeRangeOf } from "./selection.js";
 
 const TYPING_MS = 120;
 /** Indexed like `LEVELS`. */
@@ -187,15 +188,8 @@ class LogPage {
 
   #fromAddress(): LogSelection {
     const parts = new URLSearchParams(location.hash.slice(1));
-    const [from = Number.NaN, to = Number.NaN] = (parts.get("time") ?? "").split("-").map(Number);
-    const { length } = this.#cells.times;
-    const isRange = Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from < to && to <= length;
     const levels = [...(parts.get("level") ?? "")].map(Number).filter((level) => LEVELS[level] !== undefined);
-    return {
-      ...(isRange ? { from, to } : { from: 0, to: length }),
-      levels: new Set(levels),
-      find: parts.get("find") ?? "",
-    };
+    return { ...timeRangeOf(parts, this.#cells.times.length), levels: new Set(levels), find: parts.get("find") ?? "" };
   }
 }
 

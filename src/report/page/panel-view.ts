@@ -191,16 +191,17 @@ function rowView(
 
 function toneOf(panel: string, table: TableName, { name = "", figures }: Row): string {
   if (panel === "errors") return figures.serverErrors > figures.clientErrors ? "bad" : "warn";
-  if (table !== "status") return "";
-  return name.startsWith("5") ? "bad" : name.startsWith("4") ? "warn" : "";
+  return table === "status" ? toneOfStatus(name) : "";
 }
+
+const toneOfStatus = (code: string): string => (code.startsWith("5") ? "bad" : code.startsWith("4") ? "warn" : "");
 
 /** Longer names are elided in the middle, because the end of a path is the most informative part. */
 const LONGEST_NAME = 44;
 const KEPT_END = 14;
 
 export function nameView(table: TableName, name: string): Markup {
-  if (table === "status") return html`<b class="st st${name.charAt(0)}">${name}</b> ${noteOf(table, name)}`;
+  if (table === "status") return html`<b class="st ${toneOfStatus(name)}">${name}</b> ${noteOf(table, name)}`;
   if (table === "country") return html`<b class="st">${name}</b> ${noteOf(table, name)}`;
   if (name.length < LONGEST_NAME) return html`<bdi dir="ltr" class="n1">${name}</bdi>`;
   return html`<bdi dir="ltr" class="n1">${name.slice(0, -KEPT_END)}</bdi><bdi dir="ltr" class="n2">${name.slice(-KEPT_END)}</bdi>`;

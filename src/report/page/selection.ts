@@ -29,15 +29,19 @@ export function clearSelection(selection: Selection, cube: Cube): void {
   selection.classes.clear();
 }
 
+/** Reads a parameter such as `time=12-24`. Without a valid one, it returns all `count` slots. */
+export function timeRangeOf(parts: URLSearchParams, count: number): Pick<Selection, "from" | "to"> {
+  const [from = Number.NaN, to = Number.NaN] = (parts.get("time") ?? "").split("-").map(Number);
+  const isRange = Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from < to && to <= count;
+  return isRange ? { from, to } : { from: 0, to: count };
+}
+
 export function selectionOf(address: string, cube: Cube): Selection {
   const parts = new URLSearchParams(address.replace(/^#/, ""));
-  const [from = Number.NaN, to = Number.NaN] = (parts.get("time") ?? "").split("-").map(Number);
-  const isRange = Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from < to && to <= cube.slotCount;
   const who = parts.get("who");
   const section = parts.get("path") ?? "";
   return {
-    from: isRange ? from : 0,
-    to: isRange ? to : cube.slotCount,
+    ...timeRangeOf(parts, cube.slotCount),
     classes: new Set([...(parts.get("status") ?? "")].map(Number).filter((digit) => digit >= 1 && digit <= 5)),
     who: who === "people" || who === "bots" ? who : "",
     section: cube.sections.includes(section) ? section : "",

@@ -70,7 +70,7 @@ function filterTexts({ selection: { who, classes, section, find } }: CubeSums): 
 
 function findingsView(findings: readonly Finding[]): Markup {
   const items = findings.slice(0, MAX_FINDINGS).map(({ tone, subject: name, text }, index) => {
-    return html`<li class="${tone}"><button data-finding="${index}"><b><bdi>${name}</bdi></b> ${text}</button></li>`;
+    return html`<li><button data-finding="${index}"><b class="${tone}"><bdi>${name}</bdi></b> ${text}</button></li>`;
   });
   return html`<ul class="find-l">${items}</ul>`;
 }

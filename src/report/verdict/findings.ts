@@ -1,6 +1,6 @@
 /** Finds what needs attention in the comparison period, and what changed. */
 
-import { sum } from "../../analysis/series/statistics.js";
+import { fraction, sum } from "../../analysis/series/statistics.js";
 import { formatCount, formatSeconds, formatShare } from "../figures.js";
 import type { SlotGrid } from "../time-slots.js";
 import { HOUR } from "../time-slots.js";
@@ -85,23 +85,21 @@ export const findingsOf = (traffic: Traffic): readonly Finding[] => [
   ...unparsedLines(traffic),
 ];
 
-const share = (part: number, { hits }: Pick<Totals, "hits">): number => (hits === 0 ? 0 : part / hits);
-
 export const areServerErrorsFrequent = (errors: number, hits: number): boolean =>
-  share(errors, { hits }) >= (errors < MIN_SERVER_ERRORS ? MAX_ROUTE_ERROR_SHARE : MAX_SERVER_ERROR_SHARE);
+  fraction(errors, hits) >= (errors < MIN_SERVER_ERRORS ? MAX_ROUTE_ERROR_SHARE : MAX_SERVER_ERROR_SHARE);
 
 /** Whether they rose is decided by the incidents. */
 function serverErrors({ now, before, period }: Traffic): readonly Finding[] {
   if (!areServerErrorsFrequent(now.serverErrors, now.hits)) return [];
-  const rate = share(now.serverErrors, now);
+  const rate = fraction(now.serverErrors, now.hits);
   const isMinor = now.serverErrors < MIN_SERVER_ERRORS || (before !== undefined && rate < MAX_USUAL_ERROR_SHARE);
   const text = `are ${formatShare(rate)} of requests${during(period)}`;
   return [{ tone: isMinor ? "warn" : "bad", subject: "Server errors", text, panel: "errors" }];
 }
 
 function clientErrors({ now, before, period }: Traffic): readonly Finding[] {
-  const rate = share(now.clientErrors, now);
-  const past = before === undefined ? 0 : share(before.clientErrors, before);
+  const rate = fraction(now.clientErrors, now.hits);
+  const past = before === undefined ? 0 : fraction(before.clientErrors, before.hits);
   const isMuch = rate >= MAX_CLIENT_ERROR_SHARE && now.clientErrors >= MIN_OTHER_ERRORS && rate > past * MUCH_MORE;
   if (!isMuch) return [];
   const text =
@@ -130,7 +128,7 @@ export function sparseEnd(now: number, all: number | undefined = 0, panel: strin
 
 /** Reports a high fraction of unparsed lines. */
 export function unparsedLines({ lines, unparsed }: Pick<Traffic, "lines" | "unparsed">): readonly Finding[] {
-  const part = lines === 0 ? 0 : unparsed / lines;
+  const part = fraction(unparsed, lines);
   if (part <= MAX_UNPARSED_SHARE) return [];
   return [{ tone: "warn", subject: `${formatShare(part)} of lines`, text: "could not be parsed", panel: "unparsed" }];
 }
@@ -138,7 +136,9 @@ export function unparsedLines({ lines, unparsed }: Pick<Traffic, "lines" | "unpa
 function failingRoutes({ routes, grid, period }: Traffic): readonly Finding[] {
   const failing = routes
     .filter((route) => {
-      return route.serverErrors >= MIN_OTHER_ERRORS && share(route.serverErrors, route) >= MAX_ROUTE_ERROR_SHARE;
+      return (
+        route.serverErrors >= MIN_OTHER_ERRORS && fraction(route.serverErrors, route.hits) >= MAX_ROUTE_ERROR_SHARE
+      );
     })
     .sort((one, other) => other.serverErrors - one.serverErrors || (one.name < other.name ? -1 : 1));
   const finding = (subject: string, extent: string, some: readonly FailingRoute[]): Finding => {
@@ -152,7 +152,7 @@ function failingRoutes({ routes, grid, period }: Traffic): readonly Finding[] {
   return failing.length > MAX_LISTED_ROUTES
     ? [finding(`${failing.length} endpoints`, "at least 10% of their", failing)]
     : failing.map((one) =>
-        finding(one.name, `${formatShare(share(one.serverErrors, one))} of ${formatCount(one.hits)}`, [one]),
+        finding(one.name, `${formatShare(fraction(one.serverErrors, one.hits))} of ${formatCount(one.hits)}`, [one]),
       );
 }
 
