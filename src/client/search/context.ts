@@ -63,7 +63,8 @@ export class MatchContext {
       lastRank = rank;
       return onHunk(records, continues);
     };
-    if (files.flatMap(({ ranks }) => ranks).every((rank, index) => rank === index))
+    let nextRank = 0;
+    if (files.every(({ ranks }) => ranks.every((rank) => rank === nextRank++)))
       return await this.#readHunks(files, emit);
     const sorted = new SortedMatches();
     try {
@@ -158,6 +159,7 @@ function* recordsOf(rows: Iterable<Parameters<typeof recordOf>[0]>): Iterable<Lo
 /** The matches of a file that is not in time order arrive in another order. */
 function inFileOrder(matches: FileMatches): FileMatches {
   const { offsets, lengths, ranks } = matches;
+  if (offsets.every((offset, index) => offset >= (offsets[index - 1] ?? 0))) return matches;
   const order = [...offsets.keys()].sort((left, right) => (offsets[left] ?? 0) - (offsets[right] ?? 0));
   const ordered = (values: readonly number[]): number[] => order.map((index) => values[index] ?? 0);
   return { ...matches, offsets: ordered(offsets), lengths: ordered(lengths), ranks: ordered(ranks) };
