@@ -13,12 +13,26 @@ const pod = optional((value) => value === "unknown" || isLabeledPod(value));
 const selectedBy = optional(listOf(isNumber));
 
 const file = objectWith({
-  ...{ path: isString, format: isString, size: isNumber, scanSize: isNumber, leafDigests: texts, pod, selectedBy },
-  ...{ doubts: optional(texts), encoding: optional(isString), problem: optional(isString), note: optional(isString) },
+  path: isString,
+  format: isString,
+  size: isNumber,
+  scanSize: isNumber,
+  leafDigests: texts,
+  pod,
+  selectedBy,
+  doubts: optional(texts),
+  encoding: optional(isString),
+  problem: optional(isString),
+  note: optional(isString),
 });
 
 const list = objectWith({
-  ...{ glob: isString, digest: isString, sampleFormat: isString, fileCount: isNumber, scanSize: isNumber, selectedBy },
+  glob: isString,
+  digest: isString,
+  sampleFormat: isString,
+  fileCount: isNumber,
+  scanSize: isNumber,
+  selectedBy,
   kinds: listOf(objectWith({ format: isString, paths: texts, doubts: optional(texts), pod })),
   paths: optional(texts),
   notes: texts,
