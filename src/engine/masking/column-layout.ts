@@ -2,7 +2,7 @@
 
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
-import type { ScanMask } from "../../job/masks.js";
+import { KEY_KIND, type ScanMask } from "../../job/masks.js";
 import { formatByName } from "../formats/definitions/formats.js";
 import type { FieldOperation, Format } from "../formats/model/format.js";
 import { parseSpec } from "../formats/model/spec-syntax.js";
@@ -81,6 +81,7 @@ export class ColumnLayout {
       new CsvCells(
         csv,
         tokensOf(csv).map((token) => this.#tests.get(token)),
+        mask.layers.some((layer) => layer.includes(KEY_KIND)),
       );
     this.#hasDelimiters = ["template", "pattern", "columns"].includes(base.kind) || operations.some(endsAtTab);
     this.#hasHeader = base.kind === "columns";

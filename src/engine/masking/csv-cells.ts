@@ -11,6 +11,11 @@ const RETURN = 0x0d;
 const DECLARATION = /^(?:\xef\xbb\xbf)?"?sep=/i;
 /** The format has placeholders for the masked values in its header. A title of this form has none. */
 const PLAIN_TITLE = /^[\p{L}_ -]+$/u;
+/** A date, a time of day or a Unix time. */
+const TIME = /^(?:\d+[-/.]\w+[-/.]\d+(?:[ T:]|$)|\d+:\d\d:\d\d|1\d{9}[\d.]*$)/;
+const TIME_TITLE = /time|date|^ts$/i;
+
+type CsvOperation = Extract<RecordOperation, { kind: "csv" }>;
 
 export class CsvCells {
   readonly #delimiter: number;
@@ -22,8 +27,11 @@ export class CsvCells {
   readonly #titles: readonly string[];
   readonly #tests: readonly (ColumnTest | undefined)[];
   readonly #hasTests: boolean;
+  /** Whether each column has times, which stay readable in a short record. */
+  readonly #areTimes: readonly boolean[];
 
-  constructor(operation: Extract<RecordOperation, { kind: "csv" }>, tests: readonly (ColumnTest | undefined)[]) {
+  /** `masksTimes` says that a masked value may be a time, such as a date of birth. */
+  constructor(operation: CsvOperation, tests: readonly (ColumnTest | undefined)[], masksTimes: boolean) {
     this.#delimiter = operation.delimiter.charCodeAt(0);
     this.#skipsBlanks = hasBlanks(operation);
     const titles = csvTokens(operation.header, operation.delimiter, this.#skipsBlanks) ?? [];
@@ -32,6 +40,9 @@ export class CsvCells {
     this.#fewest = operation.fewest ?? tests.length;
     this.#expected = Math.max(this.#fewest, Math.min(titles.length, tests.length));
     this.#hasTests = tests.some((test) => test !== undefined);
+    this.#areTimes = operation.columns.map(
+      (column) => !masksTimes && (column?.conversion.type === "timestamp" || TIME_TITLE.test(column?.field ?? "")),
+    );
   }
 
   /** Marks the record that starts at `start`, and returns the start of the next line after it. */
@@ -88,17 +99,20 @@ export class CsvCells {
   #nameCells(log: Buffer, bounds: readonly number[], cuts: ColumnCuts): void {
     const count = bounds.length / 2;
     const surplus = Math.max(0, count - this.#expected);
-    // A damaged record need not have omitted the optional cells at its end.
-    // A line without a delimiter is a comment or a total.
-    const missing = count > 1 && count < this.#fewest ? this.#expected - count : 0;
+    // Even a valid record may lack other cells than its last ones. A line without a delimiter is a comment or a total.
+    const missing = count > 1 ? Math.max(0, this.#expected - count) : 0;
+    const textOf = (cell: number): string => log.toString("utf8", bounds[2 * cell] ?? 0, bounds[2 * cell + 1] ?? 0);
     for (const [column, test] of this.#tests.entries()) {
       if (test === undefined) continue;
-      const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);
       for (let cell = Math.max(0, column - missing); cell <= column + surplus; cell += 1) {
         const [start, end] = [bounds[2 * cell], bounds[2 * cell + 1]];
         if (start === undefined || end === undefined) continue;
         if (this.#isTitle(log.subarray(start, end), column) && this.#isHeader(log, bounds)) continue;
-        cuts.name({ start, end, test, previous });
+        // Without its time, a record would drop out of every time range.
+        if (cell < column && this.#areTimes[cell] && TIME.test(textOf(cell))) continue;
+        // The name of a value precedes its first cell.
+        for (let first = Math.min(cell, column); first <= cell; first += 1)
+          cuts.name({ start, end, test, previous: textOf(first - 1) });
       }
     }
   }

@@ -124,6 +124,19 @@ describe("With --mask", () => {
     expect(shown).toBe('{"plan":"gold","password":"**"}\n{"plan":"free","password":"*"}\nexit 0');
   });
 
+  test("a valid row that lacks a cell hides its shifted secret, and keeps its time", async () => {
+    const rows = ["T,abc,ann,ok", "T,abc,bob,ok", "T,abc,cid,ok", "T,abc,dan", "T,abc,eve"];
+    const query = async (header: string, lines: readonly string[], sql: string): Promise<string> => {
+      const table = write("short.csv", `${[header, ...lines].join("\n").replaceAll("T", "2026-03-02T10:00:00Z")}\n`);
+      return await output(local, "query", sql, table, "--mask", "secrets");
+    };
+    expect(await query("time,password,user,state", rows, "SELECT count(_time) AS n")).toBe('{"n":5}\nexit 0');
+    const shifted = [...rows, "T,hunter,ok"];
+    expect(await query("time,city,password,state", shifted, "SELECT city, password WHERE _time IS NOT NULL")).toBe(
+      `${'{"city":"abc","password":"***"}\n'.repeat(3)}${'{"city":"***","password":"***"}\n'.repeat(2)}{"city":"******","password":"**"}\nexit 0`,
+    );
+  });
+
   test("a named column that is derived from another one gets a note", async () => {
     const log = write("access.log", '10.0.0.1 - - [02/Mar/2026:10:00:00 +0000] "GET /a HTTP/1.1" 200 1 "-" "c"\n');
     expect(await output(local, "query", "SELECT status", log, "--mask", "key:path")).toMatch(/not be masked.*: path/);

@@ -162,7 +162,22 @@ test.each([
   [
     'csv:{"columns":[["id","string"],["user","string"],["city","string"],["secret","string"],["state","string"]],"delimiter":",","fewest":4,"header":"id,user,city,secret,state"}',
     "secrets",
-    "id,user,city,secret,state\n1,ann,Rome,«a»,ok\n2,bob,Rome,«a»\n3,«b»,«ok»",
+    "id,user,city,secret,state\n1,ann,Rome,«a»,ok\n2,bob,«Rome»,«a»\n3,«b»,«ok»\n4,cid,«c»,«ok»",
+  ],
+  [
+    'csv:{"columns":[["id","string"],["name","string"],["value","string"],["note","string"]],"delimiter":",","fewest":3,"header":"id,name,value,note"}',
+    "secrets",
+    "id,name,value,note\n1,DB_PASSWORD,«a»,ok\nDB_PASSWORD,«b»,ok\n2,HOME,/srv\n3,x,DB_PASSWORD,«c»,ok",
+  ],
+  [
+    'csv:{"columns":[["ts","i64"],["secret","string"],["state","string"]],"delimiter":",","fewest":2,"header":"ts,secret,state"}',
+    "secrets",
+    "ts,secret,state\n1772446530,«a»\n«b»,«ok»",
+  ],
+  [
+    'csv:{"columns":[["date","string"],["birth","string"],["state","string"]],"delimiter":",","fewest":2,"header":"date,birth,state"}',
+    "key:birth",
+    "date,birth,state\n2026-03-02,«1980-01-02»,ok\n«1980-01-02»,«ok»",
   ],
   [
     'csv:{"columns":[["token=****","string"],["secret","string"]],"delimiter":",","header":"token=****,secret"}',
