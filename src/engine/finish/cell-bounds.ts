@@ -12,7 +12,10 @@ export interface Cells {
 
 type Bound = Uint8Array | bigint | number | boolean;
 
-/** `min` and `max` are absent if there is no value other than NaN. */
+/**
+ * `min` and `max` are absent if there is no value, or if any is NaN. Parquet forbids NaN as a bound, but DuckDB orders it after
+ * all numbers, and would skip it because of the bounds of the other values.
+ */
 export interface Bounds {
   readonly min?: Bound;
   readonly max?: Bound;
@@ -68,5 +71,5 @@ function doubleBounds(values: Float64Array): Bounds {
     hasNaN ||= Number.isNaN(value);
   }
   // Parquet requires that a zero bound covers both signs.
-  return min > max ? { hasNaN } : { min: min === 0 ? -0 : min, max: max === 0 ? 0 : max, hasNaN };
+  return hasNaN || min > max ? { hasNaN } : { min: min === 0 ? -0 : min, max: max === 0 ? 0 : max, hasNaN };
 }

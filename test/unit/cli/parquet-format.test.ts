@@ -47,9 +47,14 @@ test.each([
   expect(chunk?.encodings.includes("RLE_DICTIONARY")).toBe(hasDictionary);
 });
 
-test("NaN is no bound, and zero has both signs", async () => {
+test("a chunk with NaN has no bounds, because readers would skip it", async () => {
   const { values, chunk } = await written("f64", [[Number.NaN], [0]]);
   expect(values).toEqual([Number.NaN, 0]);
+  expect([chunk?.statistics?.min_value, chunk?.statistics?.max_value]).toEqual([undefined, undefined]);
+});
+
+test("a bound of zero has both signs", async () => {
+  const { chunk } = await written("f64", [[0]]);
   expect([chunk?.statistics?.min_value, chunk?.statistics?.max_value]).toEqual([-0, 0]);
 });
 
