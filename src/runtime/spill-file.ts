@@ -5,6 +5,7 @@
 
 import { randomUUID } from "node:crypto";
 import { closeSync, ftruncateSync, openSync, readdirSync, rmSync, unlinkSync } from "node:fs";
+import { constants } from "node:os";
 import { join } from "node:path";
 import { formatByteSize } from "../base/byte-size.js";
 import { SpillError, type SpillHandle, type SpillSpace } from "../engine/front/bytes.js";
@@ -85,8 +86,9 @@ export class SpillFile implements SpillSpace {
   }
 
   #failure(error: unknown, position: number): SpillError {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const isFull = code === "ENOSPC" || code === "EDQUOT" || code === "EFBIG";
+    const { code, errno, message } = error as NodeJS.ErrnoException;
+    // Node has no `code` for an exceeded quota.
+    const isFull = code === "ENOSPC" || code === "EFBIG" || errno === -constants.errno.EDQUOT;
     const what = isFull ? `ran out of space after ${formatByteSize(position)}` : `cannot be used (${message})`;
     return new SpillError(
       isFull ? "disk-full" : "io",

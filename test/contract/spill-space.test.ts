@@ -1,7 +1,9 @@
 import { readdirSync, writeFileSync } from "node:fs";
+import { constants } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { SpillError } from "../../src/engine/spill-space.js";
+import { FileAppender } from "../../src/runtime/private-file.js";
 import { removeStaleSpills, SpillFile } from "../../src/runtime/spill-file.js";
 import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 import { memorySpace } from "../support/memory-space.js";
@@ -29,6 +31,17 @@ test("an unwritable directory is named in the error, with remedies", () => {
   const append = (): number => space.append(new Uint8Array(1));
   expect(append).toThrow(SpillError);
   expect(append).toThrow(/logmr-space-.*missing.*ENOENT.*name another directory, or raise --memory/);
+});
+
+test("an exceeded quota counts as a full disk", () => {
+  const append = vi.spyOn(FileAppender.prototype, "append").mockImplementation(() => {
+    throw Object.assign(new Error("Unknown system error"), { code: "UNKNOWN", errno: -constants.errno.EDQUOT });
+  });
+  try {
+    expect(() => new SpillFile(directory, "").append(new Uint8Array(1))).toThrow("ran out of space");
+  } finally {
+    append.mockRestore();
+  }
 });
 
 test("only the files left by a killed process are removed", () => {

@@ -56,12 +56,14 @@ interface Attempt extends QueryInputs {
   /** Created by the first pass over these inputs. */
   planner?: LocalPlanner | undefined;
   seekOffsets?: readonly number[] | undefined;
+  /** Set once an early spill has failed. Later passes use the whole memory budget. */
+  hasFailedSpill?: true;
 }
 
 /** The result of a pass, or the reason why another one is needed. */
 type Pass =
   | { readonly kind: "done"; readonly result: LocalResult<LazyResultTable> }
-  /** The pass completed a subquery, or found types or columns that the samples did not show. */
+  /** The pass completed a subquery, found types or columns that the samples did not show, or could not spill early. */
   | { readonly kind: "plan-changed" }
   /** A file found by a glob or directory was rotated, so the files must be looked up again. */
   | { readonly kind: "file-rotated"; readonly error: unknown }
@@ -94,7 +96,9 @@ export async function streamLocalQuery<Output>(
   for (;;) {
     const hasSteps = options.code !== undefined || hasStages(options.sql);
     const pool = new LocalPool(scanThreads, memoryBytes, hasSteps, undefined, options.spare?.take());
-    if (options.memoryBytes === undefined && !hasSteps) pool.listedBytes = defaultListedBytes(memoryBytes);
+    // A failed spill loses its rows, so an early one is safe only if the inputs can be read again.
+    const maySpillEarly = !hasSteps && !attempt.hasFailedSpill && !attempt.inputs.some(isPiped);
+    if (options.memoryBytes === undefined && maySpillEarly) pool.listedBytes = defaultListedBytes(memoryBytes);
     let pass: Pass;
     try {
       pass = await runPass(options, attempt, pool).catch((error: unknown) => classify(error, options, attempt));
@@ -201,9 +205,7 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   const isProbe = part !== undefined && isProbeId(part);
   for (const error of isProbe ? [] : attempt.unsupported)
     if (part !== undefined || mayHaveRows(map, { _file: displayName(error.path) })) missing.add(error, error.path);
-  const stdin = inputs.some(({ path, locator }) => path === STDIN && locator.kind === STDIN_LOCATOR.kind)
-    ? openStdin(0)
-    : undefined;
+  const stdin = inputs.some(isPiped) ? openStdin(0) : undefined;
   if (part !== undefined || planner.mayWiden(options)) stdin?.keepCopy();
   // An empty time range is explained by another query.
   else if (extentOf(options) !== undefined) stdin?.keepCopy(MAX_REREAD_BYTES);
@@ -212,7 +214,10 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
     job = await runLocalJob(options, inputs, planner, pool);
   } catch (error) {
     if (codeOf(error) === "fields-changed" && stdin?.rewind() !== false && planner.findChanges()) return PLAN_CHANGED;
-    throw error;
+    const spillsEarly = pool.listedBytes !== undefined && pool.output === undefined && map.rows?.limit === null;
+    if (!spillsEarly || !(error instanceof Error && error.name === "SpillError")) throw error;
+    attempt.hasFailedSpill = true;
+    return PLAN_CHANGED;
   }
   refuseChanged(inputs);
   const counters = planner.seenBefore(job.table.counters);
@@ -305,5 +310,7 @@ function rootCause(error: unknown, inputs: readonly InputFile[]): unknown {
     return change;
   }
 }
+
+const isPiped = ({ path, locator }: InputFile): boolean => path === STDIN && locator.kind === STDIN_LOCATOR.kind;
 
 const codeOf = (error: unknown): unknown => (error instanceof Error && "code" in error ? error.code : undefined);
