@@ -16,6 +16,7 @@ import { parseSuppliedFields, suppliedFields } from "../../sources/model/format-
 import { asInputError } from "../../sources/model/input-error.js";
 import { displayName } from "../../sources/model/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
+import { COMPLETE } from "../combined-status.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
 import type { GroupCache } from "./group-cache.js";
@@ -82,6 +83,8 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
       const first = leftOut?.first && { ...leftOut.first, path: nameOfFile(leftOut.first.path) };
       return consume({
         ...result,
+        // The coverage is a share of all logs, also if the query has read only some of them.
+        status: request.onlyFiles === undefined ? result.status : missing.complete(COMPLETE, logs),
         patterns: names,
         notes: [...notes, ...result.notes],
         leftOut: leftOut && { ...leftOut, first },

@@ -77,6 +77,8 @@ export class MissingInputs {
   }
 }
 
+/** The size of a directory says nothing about its files. */
 function sizeOf(path: string): number | undefined {
-  return orElse(() => statSync(path).size, undefined);
+  const stats = orElse(() => statSync(path), undefined);
+  return stats?.isFile() ? stats.size : undefined;
 }

@@ -2,11 +2,17 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
+import { COMPLETE } from "../../../src/client/combined-status.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { withLocalSnapshot } from "../../../src/client/local/local-snapshot.js";
+import { MissingInputs } from "../../../src/client/local/missing-inputs.js";
+import { InputError } from "../../../src/sources/model/input-error.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("lacking");
+const otherDirectory = temporaryDirectory("readable");
 afterAll(() => removeDirectory(directory));
+afterAll(() => removeDirectory(otherDirectory));
 
 const at = (name: string): string => join(directory, name);
 const text = Array.from({ length: 50_000 }, (_, index) => `${index * 7919}\n`).join("");
@@ -32,6 +38,23 @@ describe("Files that cannot be read", () => {
     expect(status.coverage).toBeLessThan(0.1);
     expect(status.isMissingSizeUnknown).toBe(true);
     expect(notes).toHaveLength(4);
+  });
+
+  test("have the same share of a snapshot, whichever of its files a query reads", async () => {
+    const inputs = [at("whole.log"), join(otherDirectory, "long.log"), at("archive.log")];
+    writeFileSync(join(otherDirectory, "long.log"), "4\n".repeat(45));
+    await withLocalSnapshot({ inputs, allowIncomplete: true, threads: 1 }, undefined, async ({ stream }) => {
+      for (const selection of [{}, { onlyFiles: new Set([at("whole.log")]) }]) {
+        const status = await stream({ sql: "SELECT count(*)", ...selection }, async (result) => result.status);
+        expect(status).toMatchObject({ state: "INCOMPLETE", coverage: 0.96 });
+      }
+    });
+  });
+
+  test("have an unknown size if they are in a directory that cannot be listed", () => {
+    const missing = new MissingInputs(true);
+    missing.add(new InputError("none", directory, "cannot be listed"), directory);
+    expect(missing.complete(COMPLETE, []).isMissingSizeUnknown).toBe(true);
   });
 
   test("fail a query that has no other files", async () => {
