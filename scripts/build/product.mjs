@@ -196,7 +196,8 @@ await build({ ...commonJs, define: { ...commonJs.define, BUNDLE_DIGEST }, outdir
 writeFileSync(join(root, "dist/bin/package.json"), '{ "type": "commonjs" }\n');
 for (const bin of ["logmr", "logmr-node"]) chmodSync(join(root, `dist/bin/${bin}.js`), 0o755);
 
+// The notes of its queries are about temporary logs, so they matter only after a failure.
 const warmUp = spawnSync(process.execPath, [join(root, "dist/bin/warm-up.js")], {
-  stdio: ["ignore", "ignore", "inherit"],
+  stdio: ["ignore", "ignore", "pipe"],
 });
-if (warmUp.status !== 0) process.exit(1);
+if (warmUp.status !== 0) throw new Error(`The warm-up failed:\n${warmUp.stderr}`);
