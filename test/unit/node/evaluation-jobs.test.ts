@@ -156,7 +156,7 @@ describe("The evidence for a notification", () => {
     const { time, sent, query } = await collect();
     expect(query.request?.submitter?.sources).toEqual(["web"]);
     expect(isEvaluation(query.request ?? {})).toBe(false);
-    time.runUntil(15_000);
+    time.runUntil(5_000);
     await settle();
     expect([query.isCanceled, sent.mock.calls]).toEqual([true, [[{}]]]);
   });
@@ -168,15 +168,15 @@ describe("The evidence for a notification", () => {
     expect(sent.mock.calls).toEqual([[{}]]);
   });
 
-  test.each([0, 16_000])("cancels its job, which is accepted after %i ms", async (acceptedMs) => {
+  test.each([0, 6_000])("cancels its job, which is accepted after %i ms", async (acceptedMs) => {
     const { time, node, sent, query } = await collect();
     query.done({ kind: "job" });
     await settle();
     time.schedule(acceptedMs, () => node.submit.mock.calls[0]?.[2]({ jobId: "job", copies: 1 }));
-    for (const atMs of [1_000, 14_000, 15_000, 16_000]) {
+    for (const atMs of [1_000, 5_000, 6_000]) {
       time.runUntil(atMs);
       await settle();
-      expect(sent).toHaveBeenCalledTimes(atMs < 15_000 ? 0 : 1);
+      expect(sent).toHaveBeenCalledTimes(atMs < 5_000 ? 0 : 1);
     }
     expect(node.cancel.mock.calls.map(([id]) => id)).toEqual(["job"]);
   });

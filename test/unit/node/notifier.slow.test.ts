@@ -110,7 +110,7 @@ describe("a webhook", () => {
   test("is not kept waiting by slow queries", async () => {
     const { notifier, receiver, received, fire } = await setUp(accept);
     const sent = notifier.send(RULE, FIRING, receiver, () => new Promise(() => undefined));
-    await fire(15_000);
+    await fire(5000);
     expect(await sent).toBe(true);
     expect(received[0]?.body).toMatchObject({ value: 50, samples: [] });
   });

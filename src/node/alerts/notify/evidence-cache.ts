@@ -1,4 +1,4 @@
-/** Collects the evidence for each firing alert once, within a deadline, so that slow queries cannot hold back a notification. */
+/** Collects the evidence for each firing alert once, within a deadline, so that slow queries cannot delay a notification. */
 
 import { collectEvidence, type Evidence } from "../../../analysis/rules/alert-evidence.js";
 import { evidenceFormatOf } from "../../../analysis/rules/rule-format.js";
@@ -12,8 +12,7 @@ import type { Clock } from "../../../ports/clock.js";
 import type { Log } from "../../../ports/log.js";
 import { Slots } from "./slots.js";
 
-/** Even in small logs, the origin takes seconds on a node that is busy or has just started. */
-const DEADLINE_MS = 15_000;
+const DEADLINE_MS = 5_000;
 /** When many alerts fire at once, their queries must leave room for searches. */
 const MAX_QUERIES = 4;
 /** An estimate, because the size is not known until the query has ended. */
