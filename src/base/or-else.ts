@@ -6,3 +6,11 @@ export function orElse<Value>(read: () => Value, fallback: Value): Value {
     return fallback;
   }
 }
+
+/** Calls a synchronous function, and returns false if it throws. */
+export function succeeds(act: () => unknown): boolean {
+  return orElse(() => {
+    act();
+    return true;
+  }, false);
+}

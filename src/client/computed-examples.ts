@@ -1,6 +1,10 @@
 /** Adds a file's computed fields to what `logmr detect` shows. */
 
 import { sqlName } from "../base/sql-text.js";
+import { actorOrigins } from "../engine/formats/canonical/actor-origins.js";
+import { canonicalOrigins } from "../engine/formats/canonical/sources.js";
+import { formatByName } from "../engine/formats/definitions/formats.js";
+import { columnExamples } from "../engine/formats/inference/column-examples.js";
 import type { ResultTable } from "../job/result.js";
 import { allComputedNames } from "../planner/columns/computed-fields.js";
 import type { DetectedFile } from "./query-client.js";
@@ -9,12 +13,17 @@ const EXAMPLE_ROWS = 100;
 
 type Columns = Pick<DetectedFile, "columns" | "canonical">;
 
-/** `requested` is the value of `--format`, and `run` queries the file. */
+/** Describes the columns of some lines of a file. `requested` is the value of `--format`, and `run` queries the file. */
 export async function withComputedExamples(
-  detected: Columns,
+  lines: Parameters<typeof columnExamples>[1],
   file: { readonly name: string; readonly format: string; readonly requested: string | undefined },
   run: (sql: string) => Promise<{ readonly table: Pick<ResultTable, "columns" | "rows"> }>,
 ): Promise<Columns> {
+  const format = formatByName(file.format);
+  const detected = {
+    columns: columnExamples(file.format, lines),
+    canonical: { ...canonicalOrigins(format), ...actorOrigins(format) },
+  };
   const names = allComputedNames({
     request: file.requested === undefined ? {} : { format: file.requested },
     formats: [file.format],

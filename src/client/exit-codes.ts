@@ -38,6 +38,10 @@ export class CommandError extends Error {
   }
 }
 
+/** Returns an error for invalid arguments. */
+export const usageError = (message: string, cause?: unknown): CommandError =>
+  new CommandError(EXIT.usage, message, cause);
+
 /** Returns the reason for which a node refused a request, such as `NO_FILES`. Undefined for other errors. */
 export function refusalReasonOf(error: unknown): unknown {
   const cause = error instanceof CommandError ? error.cause : undefined;
@@ -84,4 +88,16 @@ export function exitCodeOf(error: unknown): ExitCode {
     return "code" in error && USAGE_INPUT_CODES.has(error.code) ? EXIT.usage : EXIT.input;
   }
   return EXIT.internal;
+}
+
+/** Returns the `code` of an error if that is a string, or else the name of `exitCode`. */
+export function errorCodeOf(error: unknown, exitCode: ExitCode): string {
+  if (error instanceof Error && "code" in error && typeof error.code === "string") return error.code;
+  return Object.entries(EXIT).find(([, value]) => value === exitCode)?.[0] ?? "internal";
+}
+
+/** Rethrows an error that indicates a bug. For optional work, which may fail because a file was rotated or a node has stopped. */
+export function ignoreOperationalError(error: unknown): undefined {
+  if (exitCodeOf(error) === EXIT.internal) throw error;
+  return undefined;
 }

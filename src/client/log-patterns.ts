@@ -18,12 +18,7 @@ export const logPatterns = (
     async (run, { condition, snapshot }) => {
       checkTimestamps(snapshot, request);
       const { sinceMs, untilMs, mergesExceptions } = request;
-      const result = await findPatterns(run, {
-        sinceMs,
-        untilMs,
-        mergesExceptions,
-        where: condition,
-      });
+      const result = await findPatterns(run, { sinceMs, untilMs, mergesExceptions, where: condition });
       // Standard input is read from a temporary file.
       const patterns = result.patterns.map(({ first, ...pattern }) => ({
         ...pattern,

@@ -27,3 +27,12 @@ export function missingText(
   const later = timeMs === 0 ? `some of the logs on ${kept}` : `the logs on ${kept} after ${watermarkText(timeMs)}`;
   return lacksOnlyLater ? later : `${later}, and ${omitted}`;
 }
+
+/** The files and the nodes that a result lacks, as JSON and the library show them. */
+export type MissingLogs = Record<"missing" | "missingNodes", readonly string[]>;
+
+/** Lists each node once. */
+export const missingLogsOf = ({ missing, absentHolders }: QueryResult["status"]): MissingLogs => ({
+  missing,
+  missingNodes: [...new Set(absentHolders)],
+});

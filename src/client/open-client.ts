@@ -4,7 +4,7 @@ import { isSource } from "../sources/files/is-source.js";
 import { hasJournalPath, isJournalName, JOURNAL } from "../sources/journal/journal-name.js";
 import { confinement } from "../sources/model/confinement.js";
 import { displayName } from "../sources/model/object-url.js";
-import { CommandError, EXIT } from "./exit-codes.js";
+import { CommandError, usageError } from "./exit-codes.js";
 import type { ClientOptions, QueryClient } from "./query-client.js";
 
 /** `sql` matters only without input arguments, when its FROM decides. Throws a {@link CommandError} for mixed inputs. */
@@ -28,12 +28,12 @@ export async function nodeFor(options: ClientOptions, sql?: string): Promise<str
   }
   if (file !== undefined && source !== undefined) {
     const problem = `cannot read the local input "${file}" and the cluster source "${source}" together`;
-    throw new CommandError(EXIT.usage, `${problem}; run a separate command for each`);
+    throw usageError(`${problem}; run a separate command for each`);
   }
   if (file !== undefined && node !== undefined) {
     const problem = `--node selects a cluster, but "${file}" is a local input`;
     const example = /^[\w-]+$/.test(file) ? `${file}:` : "web:access.log";
-    throw new CommandError(EXIT.usage, `${problem}; omit --node, or name a source such as ${example}`);
+    throw usageError(`${problem}; omit --node, or name a source such as ${example}`);
   }
   if (source === undefined) return file === undefined ? process.env.LOGMR_NODE || undefined : undefined;
   return node ?? (await import("./remote/default-node.js")).defaultNode();

@@ -10,7 +10,7 @@ import { noteTexts } from "../job/note.js";
 import type { LazyResultTable } from "../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../runtime/memory-size.js";
 import { platform } from "../runtime/platform.js";
-import { CommandError, EXIT, exitCodeOf } from "./exit-codes.js";
+import { errorCodeOf, exitCodeOf, usageError } from "./exit-codes.js";
 import { explainedQuery } from "./explain-result.js";
 import type {
   PatternsMessage,
@@ -25,6 +25,7 @@ import { publicValue } from "./library/row-objects.js";
 import type { SearchSummary, Summary, Value, WhyAnswer } from "./library/types.js";
 import { useCountriesOf } from "./local/own-countries.js";
 import { logPatterns } from "./log-patterns.js";
+import { missingLogsOf } from "./missing-text.js";
 import { openClient } from "./open-client.js";
 import type { ClientOptions, QueryResult, TimeRange } from "./query-client.js";
 import { requireComplete } from "./require-complete.js";
@@ -76,16 +77,10 @@ export async function serveQuery(): Promise<void> {
     else if (message.kind === "search") last = { kind: "search-end", summary: await runSearch(message) };
     else last = { kind: "end", summary: await runQuery(message) };
   } catch (error) {
-    last = failure(error);
+    const exitCode = exitCodeOf(error);
+    last = { kind: "failed", code: errorCodeOf(error, exitCode), exitCode, message: messageOf(error) };
   }
   await send(last);
-}
-
-function failure(error: unknown): Reply {
-  const exitCode = exitCodeOf(error);
-  const ownCode = error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
-  const code = ownCode ?? Object.entries(EXIT).find(([, value]) => value === exitCode)?.[0] ?? "internal";
-  return { kind: "failed", code, exitCode, message: messageOf(error) };
 }
 
 async function runQuery(message: QueryMessage): Promise<Summary> {
@@ -103,18 +98,13 @@ async function runSearch({ text, options }: SearchMessage): Promise<SearchSummar
   const { settings, times } = settingsOf(options, SEARCH_OPTIONS);
   const { limit, before, after, seek, cursor } = options;
   checkCounts(options);
-  if (cursor !== undefined && limit === undefined) throw usage("cursor needs limit, the size of a page");
+  if (cursor !== undefined && limit === undefined) throw usageError("cursor needs limit, the size of a page");
   const position = cursor === undefined ? undefined : parseCursor(cursor);
   const request = { ...times, search: parseSearch(text), limit, before, after, seeks: seek, cursor: position };
   const events = { onRecords: sendRecords, onColumns: sendRows };
   const { status, lines: _, notes, ...summary } = await searchLogs(settings, request, events);
   requireComplete({ status, notes }, options.allowIncomplete);
-  return {
-    ...summary,
-    notes: noteTexts(notes),
-    missing: status.missing,
-    missingNodes: [...new Set(status.absentHolders)],
-  };
+  return { ...summary, notes: noteTexts(notes), ...missingLogsOf(status) };
 }
 
 async function runPatterns({ options }: PatternsMessage): Promise<Reply> {
@@ -123,19 +113,14 @@ async function runPatterns({ options }: PatternsMessage): Promise<Reply> {
   const { value, status, notes } = await logPatterns(settings, { ...times, search, seeks: options.seek });
   requireComplete({ status, notes }, options.allowIncomplete);
   const { patterns, lines, timeline = null } = value;
-  const coverage = {
-    missing: status.missing,
-    missingNodes: [...new Set(status.absentHolders)],
-    notes: noteTexts(notes),
-  };
-  return { kind: "patterns", result: { patterns, lines, timeline, ...coverage } };
+  return { kind: "patterns", result: { patterns, lines, timeline, ...missingLogsOf(status), notes: noteTexts(notes) } };
 }
 
 async function runTail({ text, options }: TailMessage): Promise<never> {
   const names = SEARCH_OPTIONS.filter((name) => !["until", "cursor", "allowIncomplete"].includes(name));
   const { settings, times } = settingsOf(options, names);
   checkCounts(options);
-  if (settings.inputs.includes("-")) throw usage("the library cannot follow standard input; name the files");
+  if (settings.inputs.includes("-")) throw usageError("the library cannot follow standard input; name the files");
   const { since, limit = since === undefined ? 0 : undefined, before, after, seek } = options;
   const request = { ...times, search: parseSearch(text), limit, before, after, seeks: seek };
   const { Tail } = await import("./tail/tail-logs.js");
@@ -151,22 +136,15 @@ async function runWhy({ options }: WhyMessage): Promise<WhyAnswer<null>> {
   const names = [...COMMON_OPTIONS, "search", "slow", "from", "to", "baseline", "baselineInput", "seek"];
   const { settings, times } = settingsOf(options, names);
   const { slow, baseline, seek: seeks, from, to, tz } = options;
-  if (![undefined, "same-time", "before"].includes(baseline)) throw usage('baseline must be "same-time" or "before"');
+  if (![undefined, "same-time", "before"].includes(baseline))
+    throw usageError('baseline must be "same-time" or "before"');
   const { whyJson, whyLogs, windowOf } = await import("./why-logs.js");
   const window = windowOf({ from: asText(from), to: asText(to), tz }, "");
   const search = options.search === undefined ? undefined : parseSearch(options.search);
   const inputs = [options.baselineInput ?? []].flat();
   const baselineLogs = inputs.length === 0 ? undefined : { ...settings, inputs };
-  const analyzed = await whyLogs(settings, {
-    ...times,
-    baselineLogs,
-    search,
-    slow,
-    window,
-    baseline,
-    seeks,
-    searchesEarlier: true,
-  });
+  const request = { ...times, baselineLogs, search, slow, window, baseline, seeks, searchesEarlier: true };
+  const analyzed = await whyLogs(settings, request);
   requireComplete(analyzed, options.allowIncomplete);
   return { ...whyJson(analyzed), notes: noteTexts(analyzed.notes) };
 }
@@ -200,30 +178,28 @@ function withMaskOption(format: string | undefined, mask: string | undefined): s
   try {
     return mask === undefined ? format : withMasks(format, { requested: chosenMask(parseMaskChoice(String(mask))) });
   } catch (error) {
-    throw new CommandError(EXIT.usage, messageOf(error));
+    throw usageError(messageOf(error));
   }
 }
 
 const asText = (time: string | Date | undefined): string | undefined =>
   time instanceof Date ? time.toISOString() : time;
 
-const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
-
 function rejectUnknownOptions(options: Options, names: readonly string[]): void {
   const unknown = Object.keys(options).find((name) => !names.includes(name));
   if (unknown === undefined) return;
-  throw usage(`unknown query option ${JSON.stringify(unknown)}; the options are ${names.join(", ")}, signal`);
+  throw usageError(`unknown query option ${JSON.stringify(unknown)}; the options are ${names.join(", ")}, signal`);
 }
 
 function checkInteger(name: string, value: number | undefined, min: number, max: number): void {
   if (value === undefined || (Number.isInteger(value) && value >= min && value <= max)) return;
-  throw usage(`${name} must be an integer from ${min} to ${max}, not ${value}`);
+  throw usageError(`${name} must be an integer from ${min} to ${max}, not ${value}`);
 }
 
 function sizesOf({ threads, memory }: Options): Pick<ClientOptions, "threads" | "memoryBytes"> {
   checkInteger("threads", threads, 1, MAX_THREADS);
   const memoryBytes = memory === undefined ? undefined : parseMemorySize(memory);
-  if (memory !== undefined && memoryBytes === undefined) throw usage(`memory: ${MEMORY_SIZE_HINT}`);
+  if (memory !== undefined && memoryBytes === undefined) throw usageError(`memory: ${MEMORY_SIZE_HINT}`);
   return { threads, memoryBytes };
 }
 

@@ -7,7 +7,7 @@ import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
 import { seekTo } from "../job/request.js";
 import { machineZone } from "../runtime/machine-zone.js";
-import { CommandError, EXIT } from "./exit-codes.js";
+import { type CommandError, usageError } from "./exit-codes.js";
 import { isLoggedIso, isPastedWithoutZone, pastedTime } from "./pasted-time.js";
 import type { TimeRange } from "./query-client.js";
 
@@ -50,8 +50,7 @@ export function zoneOfTime(
 }
 
 const zoneError = (flag: string, zone: string, problem: string): CommandError =>
-  new CommandError(
-    EXIT.usage,
+  usageError(
     `${flag} ${JSON.stringify(zone)} ${problem}; use a name such as Europe/Berlin, an offset such as +02:00, or local`,
   );
 
@@ -135,5 +134,5 @@ export function parseTime(text: string, nowMs: number, flag: string, zone?: Time
     return nowMs + (/^now *\+/i.test(text) ? 1 : -1) * Number(span / 1000n);
   const advice =
     "write 2024-01-31T12:00:00Z, 21:32, yesterday, 'Mar 27 13:06', epoch seconds, or an age such as 1h or 2d";
-  throw new CommandError(EXIT.usage, `${flag} ${JSON.stringify(text)} is not a valid time; ${advice}`);
+  throw usageError(`${flag} ${JSON.stringify(text)} is not a valid time; ${advice}`);
 }

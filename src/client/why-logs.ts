@@ -12,7 +12,9 @@ import { fieldTestsOf, type Search } from "../engine/front/search.js";
 import { extentOf } from "../job/extent.js";
 import { excludesByTime, type Note, type NoteCode } from "../job/note.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
-import { CommandError, EXIT } from "./exit-codes.js";
+import { CommandError, usageError } from "./exit-codes.js";
+import type { MissingLogs } from "./missing-text.js";
+import { missingLogsOf } from "./missing-text.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf, zoneOfTime } from "./time-range.js";
 
@@ -65,7 +67,7 @@ export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): 
 
 async function healthyLogsOf(options: ClientOptions, { search, slow, window }: WhyLogsRequest): Promise<HealthyLogs> {
   if (slow || window !== undefined) {
-    throw usage(
+    throw usageError(
       "a baseline input shows which errors are normal, so it cannot be combined with --slow, --duration or --from",
     );
   }
@@ -74,21 +76,18 @@ async function healthyLogsOf(options: ClientOptions, { search, slow, window }: W
   );
   // With a part of the baseline, normal errors would look new.
   if (status.missing.length > 0) {
-    throw usage(`the baseline input lacks ${nameList(status.missing)}; name only healthy logs that can be read`);
+    throw usageError(`the baseline input lacks ${nameList(status.missing)}; name only healthy logs that can be read`);
   }
-  if (value === undefined) throw usage(`the baseline input has over ${MAX_RUN_PATTERNS} patterns; name fewer logs`);
-  if (value.records === 0) throw usage("the baseline input has no records; name the logs of a healthy run");
+  if (value === undefined)
+    throw usageError(`the baseline input has over ${MAX_RUN_PATTERNS} patterns; name fewer logs`);
+  if (value.records === 0) throw usageError("the baseline input has no records; name the logs of a healthy run");
   return value;
 }
 
 /** The result as `--output json` and the library show it. */
-export const whyJson = ({
-  value,
-  status,
-}: Analyzed<WhyResult<null>>): WhyResult<null> & Record<"missing" | "missingNodes", readonly string[]> => ({
+export const whyJson = ({ value, status }: Analyzed<WhyResult<null>>): WhyResult<null> & MissingLogs => ({
   ...value,
-  missing: status.missing,
-  missingNodes: [...new Set(status.absentHolders)],
+  ...missingLogsOf(status),
 });
 
 /** @public For `analyzeSnapshot`. Throws a {@link CommandError} if the logs lack what the request needs. */
@@ -99,7 +98,7 @@ export function whyAnalysis(
   const { search } = request;
   return async (run, { condition, snapshot }) => {
     if (healthy === undefined && snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
-      throw usage(
+      throw usageError(
         "these logs have no timestamps, so no onset can be found; define them with --format 're:(?<time>…)', or name a good run with --baseline-input",
       );
     }
@@ -112,7 +111,7 @@ export function whyAnalysis(
       const timed = await explainWhy(run, { ...request, ...matches, sinceMs, healthy });
       return healthy ? await explainRun(ranged, healthy, timed, condition) : timed;
     } catch (error) {
-      throw error instanceof WhyError ? usage(error.message) : error;
+      throw error instanceof WhyError ? usageError(error.message) : error;
     }
   };
 }
@@ -123,7 +122,8 @@ export function windowOf(
   prefix = "--",
 ): WhyRequest["window"] {
   const { from, to, tz, machineTz } = flags;
-  if (from === undefined && to !== undefined) throw usage(`${prefix}to needs ${prefix}from, the start of the window`);
+  if (from === undefined && to !== undefined)
+    throw usageError(`${prefix}to needs ${prefix}from, the start of the window`);
   if (from === undefined) return undefined;
   const [nowMs, zone] = [Date.now(), zoneNameOf(tz, `${prefix}tz`) ?? machineTz ?? "UTC"];
   const fromMs = Math.floor(parseTime(from, nowMs, `${prefix}from`, zoneOfTime(from, zone, flags)));
@@ -131,11 +131,9 @@ export function windowOf(
     to === undefined
       ? Number.POSITIVE_INFINITY
       : Math.ceil(parseTime(to, nowMs, `${prefix}to`, zoneOfTime(to, zone, flags), fromMs));
-  if (untilMs <= fromMs) throw usage(`${prefix}to must be later than ${prefix}from`);
+  if (untilMs <= fromMs) throw usageError(`${prefix}to must be later than ${prefix}from`);
   return { fromMs, untilMs };
 }
-
-const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
 
 /** A wildcard or a regular expression still leaves values to compare. */
 const skippedFields = (search: Search | undefined): readonly string[] =>

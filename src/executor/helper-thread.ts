@@ -2,7 +2,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } from "node:worker_threads";
 import { monotonicMs } from "../runtime/clock.js";
-import { ThreadDied } from "./isolation/thread-died.js";
+import { deathOf, type ThreadDied } from "./isolation/thread-died.js";
 import type { ThreadReply, ThreadRequest, ThreadStart } from "./protocol.js";
 import { startHelper, type ThreadProgram } from "./thread-program.js";
 
@@ -30,7 +30,7 @@ export class HelperThread {
       this.#worker.on("exit", (code) => {
         // If a thread exits right after replying, the exit event may arrive before the reply.
         this.receivePending();
-        resolve(this.#deathOf(code, cause));
+        resolve(deathOf(code, cause, this.#hasHung ? this.#stallTimeoutMs : undefined));
       });
     });
   }
@@ -75,12 +75,5 @@ export class HelperThread {
       this.close();
     }, this.#stallTimeoutMs / CHECKS);
     return () => clearInterval(timer);
-  }
-
-  #deathOf(code: number, cause: unknown): ThreadDied {
-    if (this.#hasHung)
-      return new ThreadDied(`made no progress for ${this.#stallTimeoutMs / 1000} s and was terminated`);
-    const reason = cause instanceof Error ? `: ${cause.message}` : "";
-    return new ThreadDied(`exited with code ${code}${reason}`, cause);
   }
 }

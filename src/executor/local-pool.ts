@@ -6,6 +6,7 @@
 
 import { closeSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { TYPICAL_COMPRESSION_RATIO } from "../base/compression-ratio.js";
 import { type ByteReader, compileKernels, Kernels, type SpillHandle } from "../engine/front/bytes.js";
 import {
   type Accumulator,
@@ -15,7 +16,6 @@ import {
   type QueryWorkspaces,
   type UnparsedLine,
 } from "../engine/front/execution.js";
-import type { SpilledRuns } from "../engine/front/partials.js";
 import { keepsNewest, type MapPlan, type QueryPlan } from "../engine/plan.js";
 import type { LazyResultTable } from "../job/result.js";
 import type { Cancel } from "../ports/clock.js";
@@ -33,7 +33,7 @@ import type { SoloRuns } from "./isolation/solo-runs.js";
 import { ParallelScan, type ParallelScanContext } from "./parallel-scan.js";
 import type { ThreadMemory } from "./protocol.js";
 import type { RowOutputOrder } from "./row-output.js";
-import { ThreadAccumulator, TYPICAL_COMPRESSION_RATIO } from "./scanning.js";
+import { ThreadAccumulator } from "./scanning.js";
 import { SEALED_SLICES } from "./sealed-slices.js";
 import { ThreadStageWorkspaces } from "./stage-workspaces.js";
 import { absorbAll } from "./stored-partials.js";
@@ -59,11 +59,7 @@ export function scanShape<Source extends ScanSource>(
   ranges: readonly Source[],
   maxThreads: number,
 ): { readonly threads: number; readonly chunks: readonly Source[] } {
-  const helperCount = helpersFor(ranges, (range) => range, maxThreads);
-  return {
-    threads: 1 + helperCount,
-    chunks: chunksOf(ranges),
-  };
+  return { threads: 1 + helpersFor(ranges, (range) => range, maxThreads), chunks: chunksOf(ranges) };
 }
 
 /** Reports scan events to the pool's owner, in addition to the caller that submitted the task. */
@@ -333,9 +329,9 @@ export class LocalPool implements Executor {
         return this.#accumulators.begin(map);
       },
       adoptSpilled: (spilled) => {
-        for (const { handle, bytes } of filesOf(spilled)) {
+        for (const { handle, partEnds } of spilled.flat()) {
           this.#helperFiles.add(handle);
-          this.#helperSpilledBytes += bytes;
+          this.#helperSpilledBytes += partEnds.at(-1) ?? 0;
         }
       },
       output: this.output,
@@ -381,8 +377,4 @@ function helpersFor<Input>(inputs: readonly Input[], sourceOf: (input: Input) =>
   }
   const affordable = Math.floor(textBytes / MIN_BYTES_PER_THREAD) - 1;
   return Math.max(0, Math.min(threads, pieces, affordable + 1) - 1);
-}
-
-function filesOf(runs: SpilledRuns): readonly { readonly handle: SpillHandle; readonly bytes: number }[] {
-  return runs.flat().map((run) => ({ handle: run.handle, bytes: run.partEnds.at(-1) ?? 0 }));
 }

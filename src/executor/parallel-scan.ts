@@ -4,6 +4,7 @@
  */
 
 import { setImmediate } from "node:timers/promises";
+import { TYPICAL_COMPRESSION_RATIO } from "../base/compression-ratio.js";
 import type { ByteReader } from "../engine/front/bytes.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
@@ -20,7 +21,7 @@ import type { ThreadDied } from "./isolation/thread-died.js";
 import { isOperatingError, type ThreadReply, type ThreadRequest } from "./protocol.js";
 import type { RowOutputOrder } from "./row-output.js";
 import { makeQuota, quotaOf, type RowQuota } from "./row-quota.js";
-import { ChunkScanner, collectZones, TYPICAL_COMPRESSION_RATIO } from "./scanning.js";
+import { ChunkScanner, collectZones } from "./scanning.js";
 import { ThreadGroups, type ThreadGroupsContext } from "./thread-groups.js";
 
 const MIB = 1024 * 1024;

@@ -9,6 +9,7 @@ import { answerOf } from "../engine/front/execution.js";
 import type { QueryPlan } from "../engine/plan.js";
 import { inMemory, type ResultTable } from "../job/result.js";
 import type { ByteRange } from "../job/tree.js";
+import { singleLogState } from "../planner/columns/query-state.js";
 import { compileStage } from "../planner/compile-stage.js";
 import type { ReadAt } from "../sources/files/read-at.js";
 import { hasTime } from "../sources/model/format-fields.js";
@@ -32,15 +33,7 @@ const plans = new Cache<string, QueryPlan | undefined>({
 });
 
 function planOf(format: string): QueryPlan | undefined {
-  const state = {
-    request: { sql: SQL },
-    nowMs: 0,
-    formats: [format],
-    traitsOf: () => ({ name: "", isEmpty: false, hasUnlistedKeys: false }),
-    filesByFrom: undefined,
-    lookups: new Map(),
-    results: new Map(),
-  };
+  const state = singleLogState({ sql: SQL }, format, { name: "", hasUnlistedKeys: false }, 0);
   return hasTime(format) ? compileStage(state).plan : undefined;
 }
 

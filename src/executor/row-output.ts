@@ -3,10 +3,10 @@
  * order and no thread buffers more than one chunk's rows.
  */
 
-import { writeSync } from "node:fs";
 import { getSystemErrorName } from "node:util";
 import type { RowFormat, StreamedRows } from "../engine/front/execution.js";
 import type { FinishPlan } from "../engine/plan.js";
+import { writeFully } from "../runtime/write-fully.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
 
 /**
@@ -27,8 +27,6 @@ const HELD_BYTES = 4 * 1024 * 1024;
 const POLL_MS = 1000;
 /** After this many checks with no writes and no progress, the thread whose turn it is is presumed dead. */
 const MAX_POLLS = 120;
-/** Delay before retrying a write to a full non-blocking pipe. */
-const FULL_PIPE_MS = 1;
 
 /** The output settings that are sent to each thread. */
 export interface RowOutputOrder {
@@ -56,8 +54,6 @@ class OutputError extends Error {
   }
 }
 
-const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-
 /** Writes one thread's rows. */
 export class RowOutput {
   readonly #order: RowOutputOrder;
@@ -72,9 +68,10 @@ export class RowOutput {
     this.#thread = thread;
   }
 
-  /** Call this after each batch of a chunk. Throws an {@link OutputError}. */
-  note(chunk: number): void {
+  /** Call this after each batch of a chunk, to free memory for later rows. It never ends the scan. Throws an {@link OutputError}. */
+  note(chunk: number): false {
     if (this.#writer.heldBytes > HELD_BYTES) this.#write(chunk);
+    return false;
   }
 
   /** Writes a chunk's remaining rows and passes the turn to the next chunk. Throws an {@link OutputError}. */
@@ -114,18 +111,10 @@ export class RowOutput {
   }
 
   #put(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
-      try {
-        at += writeSync(this.#order.descriptor, bytes, at);
-      } catch (error) {
-        const { code, errno = -1 } = error as NodeJS.ErrnoException;
-        if (code !== "EAGAIN") {
-          Atomics.store(this.#order.shared, FAILURE, BigInt(errno));
-          Atomics.notify(this.#order.shared, TURN);
-          throw new OutputError(code ?? String(error));
-        }
-        Atomics.wait(pause, 0, 0, FULL_PIPE_MS);
-      }
-    }
+    const failure = writeFully(this.#order.descriptor, bytes);
+    if (failure === undefined) return;
+    Atomics.store(this.#order.shared, FAILURE, BigInt(failure.errno ?? -1));
+    Atomics.notify(this.#order.shared, TURN);
+    throw new OutputError(failure.code ?? String(failure));
   }
 }

@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import { CONTENT_DIGEST } from "../base/canonical-json.js";
+import { TYPICAL_COMPRESSION_RATIO } from "../base/compression-ratio.js";
 import { getOrCreate } from "../base/get-or-create.js";
 import type { ByteReader, Kernels, MemoryBudget } from "../engine/front/bytes.js";
 import {
@@ -169,30 +170,19 @@ export class ChunkScanner {
       expectChunks(chunks, index, this.#ledger.endOfRun(this.#thread));
       // Files that share a chunk are too small for a summary.
       const onSeen = chunk.following === undefined ? events.onSeen : undefined;
+      const output = this.#output;
       const rows = this.#scanChunk(chunk, (doneBytes) => events.onProgress?.(chunk, doneBytes), {
         ...(onSeen === undefined ? {} : { onSeen: (stats) => onSeen(chunk, stats) }),
         ...(quota === undefined ? {} : { isEnough: (answered) => quota.isEnough(index, answered) }),
-        ...this.#writingOf(index),
+        ...(output && { isEnough: () => output.note(index) }),
       });
-      this.#output?.end(index);
+      output?.end(index);
       quota?.note(index, rows);
       scannedBytes += bytesOf(chunk);
       events.onDone?.(chunk);
     }
     this.#ledger.rest(this.#thread);
     return true;
-  }
-
-  /** Streams rows during the scan, which frees memory for later rows. */
-  #writingOf(chunk: number): Pick<ScanEvents, "isEnough"> {
-    const output = this.#output;
-    if (output === undefined) return {};
-    return {
-      isEnough: () => {
-        output.note(chunk);
-        return false;
-      },
-    };
   }
 
   #scanChunk(
@@ -248,9 +238,6 @@ export class ChunkScanner {
     return this.#reader;
   }
 }
-
-/** Approximate ratio of decoded to encoded size. Most encoded logs are compressed. */
-export const TYPICAL_COMPRESSION_RATIO = 10;
 
 /**
  * Estimates how many bytes of a stream correspond to `textBytes` of decoded text. The estimate always increases and

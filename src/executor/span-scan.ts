@@ -94,19 +94,10 @@ export class SpanScan {
     const passedOver = isFirst ? this.#task.passedOver : undefined;
     if (chunks.length === 0 && passedOver === undefined) return;
     const ledger = newLedger(chunks.length, 1);
+    const stopsEarly = urgency !== "bulk";
     const outcome = await new Promise<ThreadReply | Error>((resolve) => {
       const forget = this.#context.threads.run({
-        request: {
-          kind: "scan",
-          work,
-          map,
-          chunks,
-          ledger: ledger.shared,
-          passedOver,
-          draft,
-          stops,
-          stopsEarly: urgency !== "bulk",
-        },
+        request: { kind: "scan", work, map, chunks, ledger: ledger.shared, passedOver, draft, stops, stopsEarly },
         urgency,
         steps: () => ledger.stepsOf(0),
         onReply: (reply) => (reply.kind === "progress" ? this.#events.onProgress?.(reply.doneBytes) : resolve(reply)),

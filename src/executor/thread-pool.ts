@@ -19,6 +19,7 @@ import type { ThreadDied } from "./isolation/thread-died.js";
 import { bucketCountFor, canFinishInParallel, finishInParallel } from "./parallel-finish.js";
 import { receiveError, type ThreadMemory, type ThreadReply, type ThreadRequest, type VetRequest } from "./protocol.js";
 import { SEALED_SLICES } from "./sealed-slices.js";
+import type { SpanScanContext } from "./span-scan.js";
 import { SpanScan } from "./span-scan.js";
 import { bytesOf, handleOf } from "./stored-partials.js";
 import { THREAD_PROGRAM, type ThreadProgram } from "./thread-program.js";
@@ -66,13 +67,9 @@ export class ThreadPool implements Executor {
   }
 
   scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel {
+    const merge: SpanScanContext["merge"] = (partials, merged) => this.merge(task.map, partials, merged);
     const scan = new SpanScan(
-      {
-        threads: this.#set,
-        solos: this.#solos,
-        suspects: this.#suspects,
-        merge: (partials, mergeEvents) => this.merge(task.map, partials, mergeEvents),
-      },
+      { threads: this.#set, solos: this.#solos, suspects: this.#suspects, merge },
       task,
       events,
     );

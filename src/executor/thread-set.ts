@@ -11,7 +11,7 @@ import { IdleTimeout } from "../runtime/idle-timeout.js";
 import { removeFile } from "../runtime/replace-file.js";
 import { inputBytesOf, isBrief } from "./is-brief.js";
 import type { AttemptNotes } from "./isolation/attempt-notes.js";
-import { ThreadDied } from "./isolation/thread-died.js";
+import { deathOf, type ThreadDied } from "./isolation/thread-died.js";
 import type { TaskPriority, ThreadMemory, ThreadReply, ThreadRequest, ThreadStart, ThreadState } from "./protocol.js";
 import { startThread, type ThreadProgram } from "./thread-program.js";
 
@@ -198,7 +198,7 @@ export class ThreadSet {
       cause = error;
     });
     worker.on("exit", (code) =>
-      this.#replace(slot, thread, deathOf(thread, code, cause, this.#program.stallTimeoutMs)),
+      this.#replace(slot, thread, deathOf(code, cause, thread.hasHung ? this.#program.stallTimeoutMs : undefined)),
     );
     return thread;
   }
@@ -301,10 +301,4 @@ const needsOutputMemory = ({ request, urgency }: ThreadTask): boolean =>
 /** Deletes any draft file of a task whose result will not be delivered. */
 function removeDraft(request: ThreadRequest): void {
   if ("draft" in request && request.draft !== undefined) removeFile(request.draft.path);
-}
-
-function deathOf({ hasHung }: Thread, code: number, cause: unknown, stallTimeoutMs: number): ThreadDied {
-  if (hasHung) return new ThreadDied(`made no progress for ${stallTimeoutMs / 1000} s and was terminated`);
-  const reason = cause instanceof Error ? `: ${cause.message}` : "";
-  return new ThreadDied(`exited with code ${code}${reason}`, cause);
 }

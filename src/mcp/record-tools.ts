@@ -1,5 +1,6 @@
 /** The tools that return records: `search` and `context`. */
 
+import { groupsOf } from "../base/group-by.js";
 import { parseCursor } from "../client/search/cursor.js";
 import { timesOf } from "../client/time-range.js";
 import { type LogRecord, parseSearch } from "../engine/front/search.js";
@@ -16,14 +17,15 @@ const DEFAULT_CONTEXT = 10;
 
 /** Groups the records by file, so that each name appears once. */
 function byFile(records: readonly LogRecord[], shorten: Shorten): readonly object[] {
-  const groups = new Map<string, { node: string | undefined; file: string; records: object[] }>();
-  for (const { node, file, offset, time, raw } of records) {
-    const key = JSON.stringify([node, file]);
-    const group = groups.get(key) ?? { node: node ?? undefined, file, records: [] };
-    groups.set(key, group);
-    group.records.push({ offset, time: time === null ? undefined : isoTimestamp(time), text: shorten(raw) });
-  }
-  return [...groups.values()];
+  return groupsOf(records, ({ node, file }) => JSON.stringify([node, file])).map((group) => ({
+    node: group[0].node ?? undefined,
+    file: group[0].file,
+    records: group.map(({ offset, time, raw }) => ({
+      offset,
+      time: time === null ? undefined : isoTimestamp(time),
+      text: shorten(raw),
+    })),
+  }));
 }
 
 export const searchTool = tool({

@@ -1,5 +1,6 @@
 /** A tool of the MCP server. It is a route, so that it runs in the console's confined workers. */
 
+import { partitionPoint } from "../base/binary-search.js";
 import { missingText } from "../client/missing-text.js";
 import { noteLines } from "../client/note-lines.js";
 import type { QueryResult } from "../client/query-client.js";
@@ -57,13 +58,10 @@ function fitAnswer(answer: Answer): object {
     if (fits(whole)) return whole;
   }
   const length = Math.min(...TEXT_LENGTHS);
-  let [fitting, tooMany] = [0, answer.items];
-  while (tooMany - fitting > 1) {
-    const middle = (fitting + tooMany) >> 1;
-    if (fits(render(middle, length))) fitting = middle;
-    else tooMany = middle;
-  }
-  return render(fitting, length);
+  return render(
+    partitionPoint(answer.items - 1, (index) => fits(render(index + 1, length))),
+    length,
+  );
 }
 
 function describeCoverage({ status, notes, leftOut }: Answer): object {

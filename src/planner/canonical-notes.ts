@@ -67,13 +67,9 @@ export function wordedNote(code: WordedCode, files: readonly string[], parameter
 }
 
 /** Whether {@link canonicalNotes} may report doubts for a request. If not, the samples need not be checked for them. */
-export function mayReportDoubts({
-  sql,
-  sinceMs,
-  untilMs,
-}: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
-  if (sinceMs !== undefined || untilMs !== undefined) return true;
-  const { columns, takesExtremeOfTime } = queryFactsOf(sql);
+export function mayReportDoubts(request: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
+  if (request.sinceMs !== undefined || request.untilMs !== undefined) return true;
+  const { columns, takesExtremeOfTime } = queryFactsOf(request.sql);
   return takesExtremeOfTime || ["_time", "_level", "_message", "_client", "_user"].some((name) => columns.has(name));
 }
 

@@ -1,6 +1,7 @@
 /** Explains a cluster query from the file list of any node, without creating a job. */
 
 import { formatByteSize } from "../base/byte-size.js";
+import { counted } from "../base/counted.js";
 import { preferExactMatch } from "../base/glob.js";
 import { compileLogGlob } from "../base/log-glob.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
@@ -13,7 +14,7 @@ import { chooseRunLevel, chooseSpanLevel, rootOf, spansOf } from "../job/tree.js
 import { selectAccessLogs } from "./access-logs.js";
 import { mergeSelections, type QueryParameters, type QueryState } from "./columns/query-state.js";
 import { compileStage } from "./compile-stage.js";
-import { counted, explanation } from "./explanation.js";
+import { explanation } from "./explanation.js";
 import { sourceNames } from "./finding/source-files.js";
 import { decodeLookups } from "./manifest-state.js";
 import { noFilesIn, sourceGlobsOf } from "./source-glob.js";

@@ -22,5 +22,3 @@ export const explanation = (reading: readonly ExplainedStep[], { plan, search }:
   ],
   counters: NO_COUNTERS,
 });
-
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -88,13 +88,8 @@ export const seekableFile = ({ source, node, description, list }: Described): Se
       }
     : { path: list.digest, size: list.scanSize, isEncoded: false, mtimeMs: 0 };
 
-function holderFields({
-  source,
-  node,
-  holders,
-  description,
-  list,
-}: Described): Pick<ManifestEntry, "source" | "node" | "zone" | "linkedSource"> {
+function holderFields(entry: Described): Pick<ManifestEntry, "source" | "node" | "zone" | "linkedSource"> {
+  const { source, node, holders, description, list } = entry;
   const zone = holders.find(({ id }) => id === node)?.zone || undefined;
   return { source, node, ...definedOnly({ zone, linkedSource: (list ?? description).linkedSource }) };
 }
@@ -121,8 +116,7 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string)
     mtimeMs,
     ...(encoding && { encoding }),
     ...(description.hasEmptyText && { hasEmptyText: true }),
-    ...(description.doubts !== undefined && { doubts: description.doubts }),
-    ...(description.pod !== undefined && { pod: description.pod }),
+    ...definedOnly({ doubts: description.doubts, pod: description.pod }),
     ...definedOnly({ generation, grewAtMs, arrivals, listedVersion: description.listedVersion }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
     spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),

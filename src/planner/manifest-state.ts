@@ -5,16 +5,9 @@ import { digestOf } from "../base/digest.js";
 import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
 import { fieldsOfMap, indexNeedlesOf } from "../engine/front/sql.js";
-import { fromClausesOf, type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
+import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
 import { containerIdOf, containerOf } from "../job/containers.js";
-import {
-  allFilesOf,
-  type IndexedFiles,
-  type Manifest,
-  type ManifestFile,
-  type ManifestInputs,
-  seekOffsetOf,
-} from "../job/manifest.js";
+import { allFilesOf, type IndexedFiles, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileCountOf, isFile, isListing, type ManifestEntry, pathOf } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
@@ -24,6 +17,7 @@ import { storeNotes } from "../job/stored-notes.js";
 import { misfitNotes } from "./columns/misfits.js";
 import { labelColumnsOf } from "./columns/query-pods.js";
 import type { FilesByFrom, QueryParameters, QueryState } from "./columns/query-state.js";
+import { scannedFiles } from "./columns/query-state.js";
 import { convertsJoinedText } from "./converted-tables.js";
 import { isEmptyFile, notedFilesOf, type PlannedFile, plannedFilesOf } from "./file-kinds.js";
 import { stageOf } from "./known-stages.js";
@@ -82,7 +76,8 @@ export function planNextScan(draft: ManifestDraft): Manifest {
   const { indexed, ...rest } = draft;
   const isIndexed =
     indexed !== undefined && indexed.needles === needlesDigest(indexNeedlesOf(map, scannedFormats(draft)));
-  const scanned = draft.inputs ? scannedEntries(draft.inputs, plan) : [...all.keys()];
+  const filesByFrom = draft.inputs && new Map(draft.inputs.filesByFrom);
+  const scanned = filesByFrom ? scannedFiles({ formats: all, filesByFrom }, plan) : [...all.keys()];
   const files = withoutRuledOut(all, isIndexed ? indexed.ruledOut : [], scanned);
   checkDisclosure({ ...draft, files }, state, map);
   const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
@@ -96,12 +91,6 @@ export function planNextScan(draft: ManifestDraft): Manifest {
     files,
     planDigest: withKindsDigest(jobPlanDigest(map, files, draft), draft),
   };
-}
-
-function scannedEntries({ files, filesByFrom }: ManifestInputs, plan: QueryPlan): readonly number[] {
-  const byFrom = new Map(filesByFrom);
-  const scanned = new Set(fromClausesOf(plan).flatMap((from) => byFrom.get(from ?? "") ?? [...files.keys()]));
-  return [...scanned].sort((left, right) => left - right);
 }
 
 /** Returns what remains to be scanned of the files at some positions. */

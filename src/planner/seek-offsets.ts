@@ -1,5 +1,6 @@
 /** Decides how much of each file a seeking query skips. A compressed file is either read or skipped as a whole. */
 
+import { TYPICAL_COMPRESSION_RATIO } from "../base/compression-ratio.js";
 import { definedOnly } from "../base/defined-only.js";
 import { rotationOf } from "../base/rotated-names.js";
 import { maySkip } from "../base/skip-steps.js";
@@ -21,8 +22,6 @@ export interface SeekableFile extends SeekResult {
 const MTIME_PRECISION_MS = 1_000;
 /** How much later than the first line of its successor the last line of a rotated file may be. */
 const ROTATION_OVERLAP_MS = 10 * 60_000;
-/** Approximate ratio of decompressed to compressed size. */
-const COMPRESSION_RATIO = 10;
 /** A search for the newest records begins with this many kept logs, because reading the end of each costs a whole frame. */
 const NEWEST_KEPT_FILES = 16;
 
@@ -71,7 +70,7 @@ function newestArchives(files: readonly SeekableFile[], bytes: number): readonly
   const hasPlainText = files.some(({ isEncoded, size }) => !isEncoded && size !== 0);
   let total = 0;
   return archives.filter(({ size = 0 }, index) => {
-    total += size * COMPRESSION_RATIO;
+    total += size * TYPICAL_COMPRESSION_RATIO;
     return total <= bytes || (index === 0 && !hasPlainText);
   });
 }

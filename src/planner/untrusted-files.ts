@@ -8,12 +8,12 @@ type HeldFile = Pick<SourceList, "holders" | "keepers"> & {
   readonly description?: SourceFile["description"] | undefined;
 };
 
-/** Returns a test for whether a restricted node holds a file, or has kept one that a stand-in serves. */
-function untrustedIn({ members }: View): (file: HeldFile) => boolean {
+/** Whether a restricted node holds any of the files, or has kept one that a stand-in serves. */
+export function hasUntrustedFiles(files: readonly HeldFile[], { members }: View): boolean {
   const names = new Set(members.flatMap((member) => (isFull(member) ? [] : member.name)));
   const isRestricted = (keeper: string): boolean => names.has(keeper) || nameOfKeeper(keeper) !== keeper;
-  return ({ holders, description, keepers = [description?.keptNode ?? ""] }) =>
-    !holders.every(isFull) || keepers.some(isRestricted);
+  return files.some(
+    ({ holders, description, keepers = [description?.keptNode ?? ""] }) =>
+      !holders.every(isFull) || keepers.some(isRestricted),
+  );
 }
-
-export const hasUntrustedFiles = (files: readonly HeldFile[], view: View): boolean => files.some(untrustedIn(view));

@@ -1,6 +1,7 @@
 /** Errors as the HTTP API reports them. */
 
-import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
+import { messageOf } from "../base/message-of.js";
+import { CommandError, EXIT, errorCodeOf, exitCodeOf } from "../client/exit-codes.js";
 
 export interface Failure {
   /** The HTTP status. */
@@ -36,14 +37,10 @@ const STATUS_BY_EXIT_CODE: Readonly<Record<number, number>> = {
   [EXIT.unreachable]: 503,
 };
 
-const codeOf = (error: unknown): string | undefined =>
-  error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
-
 export function failureOf(error: unknown): Failure {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   if (error instanceof HttpError) return { status: error.status, code: error.code, message };
   const exitCode = exitCodeOf(error);
-  const exitName = Object.entries(EXIT).find(([, value]) => value === exitCode)?.[0] ?? "internal";
-  const code = codeOf(error instanceof CommandError ? error.cause : error) ?? exitName;
+  const code = errorCodeOf(error instanceof CommandError ? error.cause : error, exitCode);
   return { status: STATUS_BY_CODE[code] ?? STATUS_BY_EXIT_CODE[exitCode] ?? 500, code, message };
 }

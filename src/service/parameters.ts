@@ -1,6 +1,6 @@
 /** The parameters of a request body. One definition gives the type, the validation and the OpenAPI schema. */
 
-import { CommandError, EXIT } from "../client/exit-codes.js";
+import { CommandError, usageError } from "../client/exit-codes.js";
 import { nearestName } from "../engine/front/display.js";
 
 export interface Parameter<Value> {
@@ -101,7 +101,7 @@ export const jsonSchemaOf = (parameters: Parameters): { readonly type: "object";
 /** Returns a valid body without its null values. Throws a {@link CommandError} that names the wrong parameter. */
 export function parseBody<Given extends Parameters>(parameters: Given, json: unknown): BodyOf<Given> {
   if (typeof json !== "object" || json === null || Array.isArray(json)) {
-    throw new CommandError(EXIT.usage, "the request body must be a JSON object");
+    throw usageError("the request body must be a JSON object");
   }
   const body = Object.fromEntries(Object.entries(json).filter(([, value]) => value !== null));
   const names = Object.keys(parameters);
@@ -109,12 +109,12 @@ export function parseBody<Given extends Parameters>(parameters: Given, json: unk
   if (unknown !== undefined) {
     const nearest = nearestName(unknown, names);
     const advice = nearest === undefined ? `the parameters are: ${names.join(", ") || "none"}` : `use "${nearest}"`;
-    throw new CommandError(EXIT.usage, `unknown parameter ${JSON.stringify(unknown)}; ${advice}`);
+    throw usageError(`unknown parameter ${JSON.stringify(unknown)}; ${advice}`);
   }
   for (const [name, parameter] of Object.entries(parameters)) {
     if (parameter.accepts(body[name])) continue;
     const problem = body[name] === undefined ? "is required and must be" : "must be";
-    throw new CommandError(EXIT.usage, `the parameter "${name}" ${problem} ${parameter.expected}`);
+    throw usageError(`the parameter "${name}" ${problem} ${parameter.expected}`);
   }
   return body as BodyOf<Given>;
 }

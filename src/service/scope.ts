@@ -1,7 +1,7 @@
 /** What a console or an MCP server was started with, and the client options that follow from it for one request. */
 
 import type { Caller } from "../client/caller.js";
-import { CommandError, EXIT } from "../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
 import type { Credential } from "../credentials/certificates.js";
 import type { MaskChoice } from "../job/default-mask.js";
@@ -48,7 +48,7 @@ export function inputsOf({ inputs, cluster }: Scope): readonly string[] {
 /** Returns the addresses of the cluster. Throws a {@link CommandError} in a console for local files. */
 export function nodeOf({ cluster }: Scope): string {
   if (cluster !== undefined) return cluster.addresses.join();
-  throw new CommandError(EXIT.usage, "this console reads local files; for a cluster, start it with --node");
+  throw usageError("this console reads local files; for a cluster, start it with --node");
 }
 
 /** Returns the options for reading `selected`, or all inputs. Throws if there are none, or if one is not permitted. */

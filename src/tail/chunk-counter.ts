@@ -10,7 +10,7 @@ import { columnNamesOf, definitionQuery, QueryError } from "../engine/front/sql.
 import { combinePlans, type QueryPlan } from "../engine/plan.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import type { ResultTable } from "../job/result.js";
-import { type QueryState, widenFormats } from "../planner/columns/query-state.js";
+import { type QueryState, singleLogState, widenFormats } from "../planner/columns/query-state.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
 import { type Chunk, lastOf, readerOf, releaseKernels, scan, withDirectives } from "./chunk-scanner.js";
 import { fieldSetOf, type MetricQuery, metricSql } from "./metric-query.js";
@@ -144,19 +144,9 @@ export class ChunkCounter {
     for (const results = new Map<number, ResultRows>(); ; ) {
       try {
         const { file: name, pod } = chunk;
-        const traits = { name, pod, isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.format, false) };
-        const state: QueryState = {
-          request: { sql: metricSql(metric, id, search, compiler.predicate(search)), format },
-          traitsOf: () => ({ ...traits, fieldSets: [set.name] }),
-          ...{
-            nowMs: Date.now(),
-            formats: [this.format],
-            filesByFrom: undefined,
-            isExcerpt: true,
-            lookups: new Map(),
-            results,
-          },
-        };
+        const traits = { name, pod, hasUnlistedKeys: hasUnlistedKeys(this.format, false), fieldSets: [set.name] };
+        const request = { sql: metricSql(metric, id, search, compiler.predicate(search)), format };
+        const state = { ...singleLogState(request, this.format, traits, Date.now()), isExcerpt: true, results };
         const stage = compileStage(state);
         if (stage.plan.part === undefined) {
           if (!this.#checked.has(metric)) {

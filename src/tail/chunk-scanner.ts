@@ -22,7 +22,7 @@ import type { FilePod } from "../job/pods.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { inMemory, type ResultTable } from "../job/result.js";
 import { mayHaveEmbeddedFields } from "../planner/columns/embedded-search.js";
-import { type QueryState, widenFormats } from "../planner/columns/query-state.js";
+import { type QueryState, singleLogState, widenFormats } from "../planner/columns/query-state.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
 import { addressSpaceLimitBytes } from "../runtime/address-space.js";
 import { findDirectives } from "../sources/sampling/find-directives.js";
@@ -180,20 +180,10 @@ export class ChunkScanner {
   #stateOf(predicate: string, values = ""): QueryState {
     const format = this.#requested;
     const { file: name, pod } = this.#origin;
-    const traits = { name, pod, isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
-    return {
-      request: {
-        sql: `SELECT ${RECORD_COLUMNS}${values} FROM records() WHERE ${predicate}`,
-        ...(format && { format }),
-      },
-      nowMs: Date.now(),
-      formats: [this.#format],
-      traitsOf: () => traits,
-      filesByFrom: undefined,
-      isExcerpt: this.#isExcerpt,
-      lookups: new Map(),
-      results: new Map(),
-    };
+    const traits = { name, pod, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
+    const sql = `SELECT ${RECORD_COLUMNS}${values} FROM records() WHERE ${predicate}`;
+    const request = { sql, ...(format && { format }) };
+    return { ...singleLogState(request, this.#format, traits, Date.now()), isExcerpt: this.#isExcerpt };
   }
 
   #setFormat(format: string): void {

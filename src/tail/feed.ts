@@ -188,8 +188,7 @@ class Feed {
         const matcher = this.#parsings.get(file)?.matcher;
         const parts = matcher?.hasBatches === true ? this.#inMessages(path, records) : [records];
         // The new position goes with the last part, so that resuming loses none of them.
-        for (const part of parts.slice(0, -1))
-          yield { feed: "", path, records: part.map(recordToWire), gaps: [], positions: [], removed: [] };
+        for (const part of parts.slice(0, -1)) yield recordBatch(path, part);
         const notes = matcher?.takeNotes();
         // Most chunks have no match. Their positions go with the next batch.
         if (records.length > 0 || notes?.notes !== undefined || this.#request.tally?.isFull === true)
@@ -293,9 +292,7 @@ class Feed {
     const container = namesOfPod(this.#containerOf(path));
     return {
       ...(container && { container }),
-      feed: "",
-      path,
-      records: records.map(recordToWire),
+      ...recordBatch(path, records),
       gaps: [...gaps, ...this.#gaps.splice(0)],
       positions: positions.map((position) => ({ ...position, offset: BigInt(position.offset) })),
       removed: [...removed],
@@ -353,7 +350,12 @@ function outlookOf({ isFinal, wasRotated, idleMs }: FollowedFile): Outlook {
   return wasRotated || idleMs >= CONTINUATION_MS ? "idle" : "more";
 }
 
-export const recordToWire = ({ time, offset, raw, level, message, match, values = [] }: LogRecord): TailRecord => ({
+/** Returns a batch without gaps or positions. */
+export function recordBatch(path: string, records: readonly LogRecord[]): FeedBatch {
+  return { feed: "", path, records: records.map(recordToWire), gaps: [], positions: [], removed: [] };
+}
+
+const recordToWire = ({ time, offset, raw, level, message, match, values = [] }: LogRecord): TailRecord => ({
   time: time ?? undefined,
   offset: BigInt(offset),
   raw,

@@ -16,7 +16,7 @@ import { findEntry, readEntries } from "../sources/journal/journalctl.js";
 import { InputError } from "../sources/model/input-error.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { CONTINUATION_MS, type Outlook, searchableBytes } from "./complete-records.js";
-import { COUNTING, type FeedRequest, recordToWire } from "./feed.js";
+import { COUNTING, type FeedRequest, recordBatch } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 
 const POLL_MS = 100;
@@ -44,7 +44,7 @@ export async function* followJournal(
     try {
       yield* feed.poll();
       request.tally?.markCaughtUp(polledMs);
-      if (request.tally !== undefined) yield { feed: "", path, records: [], gaps: [], positions: [], removed: [] };
+      if (request.tally !== undefined) yield recordBatch(path, []);
       failingSinceMs = undefined;
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
@@ -201,6 +201,6 @@ class JournalFeed {
       lastCrc32: 0,
       isIgnored: false,
     };
-    return { feed: "", path, records: records.map(recordToWire), gaps: [], positions: [position], removed: [] };
+    return { ...recordBatch(path, records), positions: [position] };
   }
 }

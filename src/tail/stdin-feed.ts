@@ -8,7 +8,7 @@ import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { STDIN } from "../sources/reading/stdin-reader.js";
 import { CONTINUATION_MS, type Outlook, searchableBytes } from "./complete-records.js";
 import { decompressedStream } from "./decompressed-stream.js";
-import { recordToWire } from "./feed.js";
+import { recordBatch } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 
 /** Ends with the input. Throws a QueryError, a FormatError, or an InputError for an archive or corrupt input. */
@@ -31,15 +31,7 @@ export async function* followStream(input: Readable, query: TailQuery): AsyncGen
     if (count === 0) continue;
     const records = matcher.match({ bytes: pending.subarray(0, count), offset, file: STDIN, node: null });
     [pending, offset] = [pending.subarray(count), offset + count];
-    yield {
-      feed: "",
-      path: STDIN,
-      records: records.map(recordToWire),
-      gaps: [],
-      positions: [],
-      removed: [],
-      ...matcher.takeNotes(),
-    };
+    yield { ...recordBatch(STDIN, records), ...matcher.takeNotes() };
   }
 }
 

@@ -3,9 +3,11 @@
 import { shortDuration } from "../../base/duration.js";
 import { percent } from "../../base/percent.js";
 import { isEndUnknown, type JobStatus, phaseText } from "../../job/status.js";
-import type { ListingColumn } from "../options/listing.js";
+import type { ListingColumn, ListingFormat } from "../options/listing.js";
+import { listingText } from "../options/listing.js";
 import { userZone } from "../options/user-zone.js";
 import { localTimeText } from "../output/local-times.js";
+import { standardOutput } from "../output/standard-streams.js";
 
 const columnsIn = (zone: string | undefined): readonly ListingColumn<JobStatus>[] => [
   { name: "id", type: "string", value: (job) => job.id, isKey: true },
@@ -31,6 +33,10 @@ export const jobColumnsFor = (jobs: readonly JobStatus[]): readonly ListingColum
   jobs.some(({ phase }) => phase !== undefined)
     ? columnsIn(userZone()).toSpliced(-2, 0, { name: "phase", type: "string", value: phaseText, isKey: true })
     : columnsIn(userZone());
+
+/** Lists jobs on standard output. */
+export const printJobs = (jobs: readonly JobStatus[], format: ListingFormat | undefined): void =>
+  void standardOutput().write(listingText(jobs, jobColumnsFor(jobs), format, standardOutput()));
 
 /** Returns a job's duration so far, or null if the node did not report its start time. */
 export function elapsedOf({ submitted, ended }: Pick<JobStatus, "submitted" | "ended">, nowMs: number): string | null {

@@ -1,5 +1,5 @@
 import { messageOf } from "../../base/message-of.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, usageError } from "../../client/exit-codes.js";
 import { type LocalAdmin, openAdmin } from "../../client/remote/admin-client.js";
 import { localNode } from "../../client/remote/default-node.js";
 
@@ -13,7 +13,7 @@ export async function withAdmin<Result>(
     return await use(admin);
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    throw new CommandError(EXIT.usage, messageOf(error), error);
+    throw usageError(messageOf(error), error);
   } finally {
     admin.close();
   }

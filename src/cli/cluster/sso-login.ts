@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { messageOf } from "../../base/message-of.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { allSignedIn } from "../../client/remote/signed-in.js";
 import { atAnyNode, providerOf, type SignInStarted, startSignIn } from "../../client/sso/code-flow.js";
 import { CALLBACK_PATH } from "../../credentials/provider.js";
@@ -25,7 +25,7 @@ export async function signInWithSso(address: string, given: string | undefined):
   const server = createServer();
   await once(server.listen(provider.cliPort, "127.0.0.1"), "listening").catch((cause: unknown) => {
     const problem = `cannot listen on port ${provider.cliPort}, to which the browser returns`;
-    throw new CommandError(EXIT.usage, `${problem}; end the program that uses it`, cause);
+    throw usageError(`${problem}; end the program that uses it`, cause);
   });
   standardError().write(`To sign in, open this address in a browser on this machine:\n${started.url}\n`);
   if (standardError().isTTY === true) openBrowser(started.url);
@@ -54,5 +54,5 @@ async function trustedFingerprint(address: string): Promise<string> {
   if (isKnown) return fingerprint;
   const warning = `${address} has the fingerprint ${fingerprint}. Compare it with that of logmr cluster sso show.`;
   if (process.stdin.isTTY === true && (await confirm(warning))) return fingerprint;
-  throw new CommandError(EXIT.usage, `${warning} If they are the same, pass it as --fingerprint`);
+  throw usageError(`${warning} If they are the same, pass it as --fingerprint`);
 }

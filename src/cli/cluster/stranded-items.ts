@@ -1,7 +1,7 @@
 /** Rules and dashboards are not replicated across semantics versions, so the last members of a version may have the only copies. */
 
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, usageError } from "../../client/exit-codes.js";
 import { listAlerts } from "../../client/remote/alerts.js";
 import { clusterStore } from "../../client/remote/dashboards.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
@@ -22,8 +22,7 @@ export async function refuseToStrandItems(
   const rules = await listAlerts(node);
   if (rules.length > 0 || (await clusterStore(node).list()).length > 0) return;
   const name = safeText(last.name);
-  throw new CommandError(
-    EXIT.usage,
+  throw usageError(
     `${name} is the last member with its version, so it may have the only copies of rules and dashboards; ` +
       "restart it with the version of the others and the same data directory, or if it has none, stop it first",
   );

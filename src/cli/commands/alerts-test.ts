@@ -4,22 +4,21 @@ import { Command } from "commander";
 import type { Backtest, Episode } from "../../analysis/rules/backtest.js";
 import { describeRule, ruleDuration } from "../../analysis/rules/describe-rule.js";
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { timesOf } from "../../client/time-range.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import { localTime } from "../../report/local-time.js";
 import { withCustomFormats } from "../options/formats-option.js";
-import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
-import { GROUP } from "../options/option-groups.js";
+import { jsonLine, type ListingFormat, listingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
   addInputOptions,
+  addQuietOptions,
   addResourceOptions,
   clientOptionsOf,
   INPUTS_HELP,
   type QueryFlags,
-  verboseOption,
 } from "../options/query-options.js";
 import { readNamedFile } from "../options/read-named-file.js";
 import { withLogZone } from "../options/with-log-zone.js";
@@ -40,11 +39,7 @@ export function alertsTestCommand(): Command {
     .argument("<file>", "the rules, in YAML")
     .argument("[inputs...]", `${INPUTS_HELP} (default: each rule's sources)`)
     .action(runTest);
-  withCustomFormats(addInputOptions(command, "UTC"))
-    .addOption(listingOutputOption())
-    .optionsGroup(GROUP.output)
-    .option("--quiet", "suppress notes and progress")
-    .addOption(verboseOption());
+  addQuietOptions(withCustomFormats(addInputOptions(command, "UTC")).addOption(listingOutputOption()));
   return addResourceOptions(command).addOption(nodeOption());
 }
 
@@ -60,17 +55,13 @@ async function runTest(path: string, named: readonly string[], flags: Flags): Pr
   const inputs = /^(?:-|\/dev\/stdin)$/.test(path) ? named : await inputsOrPipe(named, flags, { hasDefault: true });
   const onWarning = (message: string): void => printNotes([message], flags);
   const { rules } = parseRules(path, yaml, { hasInputs: inputs.length > 0, onWarning });
-  if (rules.length === 0) throw new CommandError(EXIT.usage, `${path} has no rules to test`);
+  if (rules.length === 0) throw usageError(`${path} has no rules to test`);
   const range = timesOf(await withLogZone(inputs, flags));
   const { backtests, notes, unparsed } = await backtestLogs(clientOptionsOf(inputs, flags, 0), rules, range);
   const output = standardOutput();
-  if ((flags.output ?? (output.isTTY ? "table" : "json")) === "json") {
-    output.write(
-      jsonLine(
-        backtests.map(({ points: _, ...rest }) => rest),
-        2,
-      ),
-    );
+  if (listingFormat(flags.output, output) === "json") {
+    const withoutPoints = backtests.map(({ points: _, ...rest }) => rest);
+    output.write(jsonLine(withoutPoints, 2));
   } else {
     const shown = inputs.length === 0 ? rules : rules.map((rule) => ({ ...rule, sources: [] }));
     const sections = shown.flatMap((rule, index) =>
@@ -80,10 +71,7 @@ async function runTest(path: string, named: readonly string[], flags: Flags): Pr
     output.write(wrappedFor(output, text, 4));
   }
   noteInputs({ ...unparsed, notes }, flags);
-  printNotes(
-    backtests.flatMap(({ name, note }) => (note === null ? [] : `${name}: ${note}`)),
-    flags,
-  );
+  for (const { name, note } of backtests) if (note !== null) printNotes([`${name}: ${note}`], flags);
   for (const { name, unknown, error } of backtests) {
     if (error !== null) printNotes([`${name} cannot be evaluated: ${error}`]);
     else if (unknown !== null) printNotes([`${name} may have fired more often: ${unknown}`]);

@@ -15,6 +15,7 @@ import { loadFormats, requestOf } from "../options/formats-option.js";
 import {
   type ListingColumn,
   type ListingFormat,
+  listingFormat,
   listingOutputOption,
   listingText,
   nodeOption,
@@ -121,7 +122,7 @@ async function list({ output, node }: Flags & { readonly output?: ListingFormat 
   const { listAlerts } = await import("../../client/remote/alerts.js");
   const rules = await listAlerts(node);
   standardOutput().write(listingText(rules, COLUMNS, output, standardOutput()));
-  if ((output ?? (standardOutput().isTTY ? "table" : "json")) === "json") return;
+  if (listingFormat(output, standardOutput()) === "json") return;
   if (rules.length === 0) printNotes(["there are no rules; add some with logmr alerts apply FILE"]);
   printNotes(rules.flatMap((rule) => problemsOf(rule).map((problem) => `${rule.name}: ${problem}`)));
   for (const { name, silences = [] } of rules)

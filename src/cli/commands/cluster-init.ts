@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { encodeClusterFile, makeCluster } from "../../credentials/cluster-file.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -15,8 +15,7 @@ export function initCommand(): Command {
     .description(`write ${CLUSTER_FILE} and ${RECOVERY_FILE} for a new cluster to the current directory`)
     .action(async () => {
       for (const path of [CLUSTER_FILE, RECOVERY_FILE]) {
-        if (existsSync(path))
-          throw new CommandError(EXIT.usage, `${path} already exists; move it, or use another directory`);
+        if (existsSync(path)) throw usageError(`${path} already exists; move it, or use another directory`);
       }
       const { file, recovery } = await makeCluster();
       replaceFile(RECOVERY_FILE, recovery, 0o600);

@@ -2,12 +2,11 @@
  * `logmr cluster remove` and `renew`: replace the cluster's issuer and give the new one only to the remaining nodes.
  */
 
-import { createInterface } from "node:readline/promises";
 import { setTimeout } from "node:timers/promises";
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import type { LocalAdmin } from "../../client/remote/admin-client.js";
 import { withNode } from "../../client/remote/connect.js";
 import { localNode } from "../../client/remote/default-node.js";
@@ -16,6 +15,7 @@ import type { ListedMember } from "../../wire/wire-cluster.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { dataDirOption } from "../options/data-dir-option.js";
 import { readNamedFile } from "../options/read-named-file.js";
+import { askToContinue, isYes } from "../output/confirm.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { findMember } from "./retire.js";
 
@@ -70,7 +70,7 @@ async function renew(names: readonly string[], flags: RemoveFlags): Promise<void
 function choose({ self, members }: ListedCluster, names: readonly string[]): Choice {
   const removed = names.map((name) => findMember(members, name));
   if (removed.some(({ id }) => id === self))
-    throw new CommandError(EXIT.usage, "a node cannot remove itself; run this command on a remaining node");
+    throw usageError("a node cannot remove itself; run this command on a remaining node");
   return { removed, stays: members.filter((member) => member.id !== self && !removed.includes(member)) };
 }
 
@@ -83,11 +83,8 @@ async function confirm(
   const choice = choose(cluster, names);
   const stays = choice.stays.map((member) => `${safeText(member.name)} (${seenText(firstSeen.get(member.id))})`);
   const prompt = `This removes ${choice.removed.map(({ name }) => safeText(name)).join(", ")}. Remaining: ${["this node", ...stays].join(", ")}.`;
-  if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${prompt} Pass --yes to confirm`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = (await terminal.question(`${prompt} Continue? [y/N, or more nodes to remove] `)).trim();
-  terminal.close();
-  if (/^y(es)?$/i.test(answer)) return choice;
+  const answer = await askToContinue(prompt, "y/N, or more nodes to remove");
+  if (isYes(answer)) return choice;
   return /^(no?)?$/i.test(answer)
     ? undefined
     : await confirm(cluster, [...names, ...answer.split(/[\s,]+/)], firstSeen);

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { Command } from "commander";
 import { safeText } from "../../base/safe-text.js";
 import { YamlError } from "../../base/yaml-file.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { rightsText } from "../../credentials/certificates.js";
 import { CALLBACK_PATH } from "../../credentials/provider.js";
 import type { GetSsoResponse, SsoGroup, SsoSettings } from "../../generated/logmr/v1/admin.js";
@@ -50,7 +50,7 @@ function readSettings(path: string): SsoSettings {
       printNotes([`warning: ${warning}`]),
     );
   } catch (error) {
-    throw error instanceof YamlError ? new CommandError(EXIT.usage, error.message, error) : asInputError(error, path);
+    throw error instanceof YamlError ? usageError(error.message, error) : asInputError(error, path);
   }
 }
 

@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { shortDuration } from "../../base/duration.js";
 import { splitList } from "../../base/glob-braces.js";
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { loopbackNote } from "../cluster/loopback-note.js";
@@ -102,10 +102,7 @@ export function tokenCommand(): Command {
 
 function refuseUserFlags(command: Command, { restricted, sources }: TokenFlags): void {
   if (restricted && sources.length === 0)
-    throw new CommandError(
-      EXIT.usage,
-      "--restricted needs --sources with the names that the node may offer, as in web,system",
-    );
+    throw usageError("--restricted needs --sources with the names that the node may offer, as in web,system");
   const refused = USER_FLAGS.filter((name) => !restricted || name !== "sources");
   const given = command.options.find(
     (flag) => refused.includes(flag.name()) && command.getOptionValueSource(flag.attributeName()) === "cli",
@@ -114,7 +111,7 @@ function refuseUserFlags(command: Command, { restricted, sources }: TokenFlags):
   const reason = restricted
     ? "it does not apply to a restricted node"
     : "without it, the token admits a node, which can read every log and never expires";
-  throw new CommandError(EXIT.usage, `${given.long} needs --user NAME; ${reason}`);
+  throw usageError(`${given.long} needs --user NAME; ${reason}`);
 }
 
 function invitation({ user, uses, restricted, reusable, for: forMs }: TokenFlags): string {

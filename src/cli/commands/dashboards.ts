@@ -7,13 +7,14 @@ import { messageOf } from "../../base/message-of.js";
 import { safeDocument, safeText } from "../../base/safe-text.js";
 import { readText } from "../../client/dashboards/file-store.js";
 import type { SavedStore } from "../../client/dashboards/saved-store.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { openSavedStore } from "../../client/open-saved-store.js";
 import type { Saved } from "../../job/dashboard.js";
 import { findItem, type ItemName, itemNotFound } from "../../job/saved-changes.js";
 import {
   type ListingColumn,
   type ListingFormat,
+  listingFormat,
   listingOutputOption,
   listingText,
   nodeOption,
@@ -82,8 +83,7 @@ async function apply(file: string, flags: Flags): Promise<void> {
     throw new CommandError(EXIT.input, `cannot read the dashboards file: ${messageOf(cause)}`, cause);
   }
   const { changes, notes } = await (await storeOf(flags)).apply({ file, yaml });
-  if (changes.length === 0)
-    throw new CommandError(EXIT.usage, `${file}:1: expected "dashboards" or "views" with at least one item`);
+  if (changes.length === 0) throw usageError(`${file}:1: expected "dashboards" or "views" with at least one item`);
   for (const { saved, action } of changes) {
     standardOutput().write(`${safeText(`${saved.kind} ${saved.definition.name} ${action}`)}\n`);
   }
@@ -93,7 +93,7 @@ async function apply(file: string, flags: Flags): Promise<void> {
 async function list(flags: Flags): Promise<void> {
   const items = await sortedItems(flags);
   standardOutput().write(listingText(items, COLUMNS, flags.output, standardOutput()));
-  const isTable = (flags.output ?? (standardOutput().isTTY ? "table" : "json")) === "table";
+  const isTable = listingFormat(flags.output, standardOutput()) === "table";
   if (isTable && items.length === 0) printNotes(["there are no dashboards; add some with logmr dashboards apply FILE"]);
 }
 

@@ -6,7 +6,7 @@ import { messageOf } from "../../base/message-of.js";
 import { safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { DAY_MS } from "../../base/time-units.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { parseTime } from "../../client/time-range.js";
 import { DemoDirectory, dashboardsFileOf } from "../../demo/demo-directory.js";
 import { DEMO_HOURS, demoIncident } from "../../demo/demo-incident.js";
@@ -88,7 +88,7 @@ const print = (lines: readonly string[]): void => void standardOutput().write(`$
 
 /** Returns a path that no command takes for a flag or for a cluster's source. */
 function localPath(given: string): string {
-  if (isUrl(given)) throw new CommandError(EXIT.usage, "the demo cannot write to a URL; name a local directory");
+  if (isUrl(given)) throw usageError("the demo cannot write to a URL; name a local directory");
   const path = normalize(given);
   return /^-|^[^/\\]{2,}:/.test(path) ? `./${path}` : path;
 }

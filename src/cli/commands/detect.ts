@@ -16,7 +16,7 @@ import { inputsOrPipe } from "../options/piped-input.js";
 import { clientOptionsOf, OPTIONAL_INPUTS_HELP, type QueryFlags, verboseOption } from "../options/query-options.js";
 import { outputOf } from "../options/value-parsers.js";
 import { wrappedFor } from "../output/print-message.js";
-import { printTable } from "../output/print-table.js";
+import { printTable, textTable } from "../output/print-table.js";
 import { noteInputs } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
@@ -77,9 +77,8 @@ async function printTables(detected: readonly DetectedFile[]): Promise<void> {
     standardOutput().write(wrappedFor(standardOutput(), SAMPLE_LEGEND));
   const zoned = detected.flatMap(({ file, zone }) => (zone === undefined ? [] : [[file, zone.name, zone.reason]]));
   if (zoned.length > 0) {
-    const columns = ["file", "time zone", "reason"].map((name) => ({ name, type: "string" }) as const);
     standardOutput().write("\n");
-    await printTable({ columns, rows: zoned, counters: NO_COUNTERS }, "table", standardOutput());
+    await printTable(textTable(["file", "time zone", "reason"], zoned), "table", standardOutput());
   }
   const groups = groupBy(detected, (file) =>
     JSON.stringify([file.format, file.columns.map(({ name, type }) => [name, type])]),
@@ -121,14 +120,11 @@ const WITHOUT_SOURCE = {
   _user: "none found",
 } as const;
 
-const canonicalTable = ({ canonical }: DetectedFile): ResultTable => ({
-  columns: ["canonical", "source"].map((name) => ({ name, type: "string" })),
-  rows: (["_time", "_level", "_message", "_client", "_user"] as const).map((name) => [
-    name,
-    canonical[name].join(", else ") || WITHOUT_SOURCE[name],
-  ]),
-  counters: NO_COUNTERS,
-});
+function canonicalTable({ canonical }: DetectedFile): ResultTable {
+  const names = Object.keys(WITHOUT_SOURCE) as (keyof typeof WITHOUT_SOURCE)[];
+  const rows = names.map((name) => [name, canonical[name].join(", else ") || WITHOUT_SOURCE[name]]);
+  return textTable(["canonical", "source"], rows);
+}
 
 /** The strings that are ordered by the values that they contain, rather than as text. */
 const CONVERTED_STRINGS: Readonly<Partial<Record<TextContent, string>>> = {
@@ -140,12 +136,11 @@ const CONVERTED_STRINGS: Readonly<Partial<Record<TextContent, string>>> = {
   truths: "string with booleans",
 };
 
-const columnsTable = ({ columns }: DetectedFile): ResultTable => ({
-  columns: ["column", "type", "example"].map((name) => ({ name, type: "string" })),
-  rows: columns.map(({ name, type, holds, example, isInText }) => {
+function columnsTable({ columns }: DetectedFile): ResultTable {
+  const rows = columns.map(({ name, type, holds, example, isInText }) => {
     const text = example === null ? null : fitWidth(safeText(plainText(example, type)), MAX_EXAMPLE_COLUMNS);
     const kind = (holds && CONVERTED_STRINGS[holds]) ?? type;
     return [name, isInText === true ? `${kind}, inside the text` : kind, text];
-  }),
-  counters: NO_COUNTERS,
-});
+  });
+  return textTable(["column", "type", "example"], rows);
+}

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { Command } from "commander";
 import { messageOf } from "../../base/message-of.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { decryptAuditLine } from "../../node/data-dir/audit-log.js";
 import { readKeyFile } from "../../node/data-dir/key-file.js";
 import { type Key, randomKey } from "../../runtime/encryption.js";
@@ -29,7 +29,7 @@ function writeKey(path: string): void {
   } catch (error) {
     const exists = (error as NodeJS.ErrnoException).code === "EEXIST";
     const problem = exists ? "it already exists, and a key is never overwritten" : messageOf(error);
-    throw new CommandError(EXIT.usage, `cannot create ${path}: ${problem}; choose another name`);
+    throw usageError(`cannot create ${path}: ${problem}; choose another name`);
   }
   standardOutput().write(`Wrote ${path}. Back it up, and keep it off the disk that has the data directory.\n`);
 }
@@ -55,6 +55,6 @@ function keyOf(path: string): Key {
   try {
     return readKeyFile(path);
   } catch (error) {
-    throw new CommandError(EXIT.usage, messageOf(error));
+    throw usageError(messageOf(error));
   }
 }

@@ -2,9 +2,10 @@
 
 import { formatByteSize } from "../../base/byte-size.js";
 import { compare } from "../../base/compare.js";
+import { countedWithCommas } from "../../base/counted.js";
 import { safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { reversedRangeWarning, type TimeFlags, timesOf } from "../../client/time-range.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
@@ -44,18 +45,12 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
   checkSearch(parseSearch(search));
   const local = inputs.find((input) => !input.includes(":"));
   if (local !== undefined) {
-    throw new CommandError(
-      EXIT.usage,
-      `"${local}" is not a source such as web:; logmr forget changes only kept logs, never files`,
-    );
+    throw usageError(`"${local}" is not a source such as web:; logmr forget changes only kept logs, never files`);
   }
   const { sinceMs, untilMs } = timesOf(flags);
   if (flags.yes === true && flags.dryRun !== true && reversedRangeWarning(flags) !== undefined) {
     const problem = `--until "${flags.until}" precedes --since, so the range would end in the next year`;
-    throw new CommandError(
-      EXIT.usage,
-      `${problem}; nothing was removed. Swap the two times, or add the year to --until`,
-    );
+    throw usageError(`${problem}; nothing was removed. Swap the two times, or add the year to --until`);
   }
   const wireTime = (ms: number | undefined): bigint | undefined =>
     ms === undefined ? undefined : BigInt(Math.ceil(ms));
@@ -63,10 +58,7 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
   const output = standardOutput();
   const preview = await withNode(flags.node, (client) => client.forget({ ...query, dryRun: true }));
   if (preview.logs.length === 0 && preview.failures.length === 0) {
-    throw new CommandError(
-      EXIT.usage,
-      `no node keeps ${inputs.join(" or ")}; logmr forget changes only the logs that --keep has copied`,
-    );
+    throw usageError(`no node keeps ${inputs.join(" or ")}; logmr forget changes only the logs that --keep has copied`);
   }
   if (preview.logs.length === 0) return refuseFailures(preview);
   printNotes(notKeptNotes(inputs, preview));
@@ -122,9 +114,8 @@ function notKeptNotes(inputs: readonly string[], { logs, failures }: ForgetRespo
 
 const recordsOf = ({ logs }: ForgetResponse): number => logs.reduce((sum, { records }) => sum + Number(records), 0);
 
-const plural = (count: number): string => `${count.toLocaleString("en-US")} ${count === 1 ? "record" : "records"}`;
-
-const countText = (response: ForgetResponse): string => `${plural(recordsOf(response))} from the kept logs`;
+const countText = (response: ForgetResponse): string =>
+  `${countedWithCommas(recordsOf(response), "record")} from the kept logs`;
 
 function previewText({ logs, failures }: ForgetResponse): string {
   const matching = logs.filter(({ records }) => records > 0n);
@@ -136,7 +127,7 @@ function previewText({ logs, failures }: ForgetResponse): string {
   }
   const counts = matching.map(
     ({ source, node, records, bytes }) =>
-      `${safeText(`${source} on ${node}`)}: ${plural(Number(records))}, ${formatByteSize(Number(bytes))}\n`,
+      `${safeText(`${source} on ${node}`)}: ${countedWithCommas(Number(records), "record")}, ${formatByteSize(Number(bytes))}\n`,
   );
   const examples = matching.flatMap(({ examples: own }) => own).slice(0, MAX_EXAMPLES);
   return `${counts.join("")}For example:\n${examples.map((example) => `  ${safeText(example)}\n`).join("")}`;

@@ -10,12 +10,12 @@ import {
   SAMPLED_FORMATS,
   splitPrefix,
 } from "../../engine/front/formats.js";
-import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
+import type { ResultTable } from "../../job/result.js";
 import type { NamedFormat } from "../options/formats-file.js";
 import type { CustomFormatFlags } from "../options/formats-option.js";
 import { tableFormatOption } from "../options/query-options.js";
 import { printMessage } from "../output/print-message.js";
-import { type OutputFormat, printTable } from "../output/print-table.js";
+import { type OutputFormat, printTable, textTable } from "../output/print-table.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 export function formatsCommand(): Command {
@@ -79,9 +79,3 @@ function formatTable(name: string): ResultTable {
   });
   return sample === undefined ? textTable(columns.slice(0, -1), rows) : textTable(columns, rows);
 }
-
-const textTable = (names: readonly string[], rows: readonly (readonly (string | null)[])[]): ResultTable => ({
-  columns: names.map((name) => ({ name, type: "string" })),
-  rows,
-  counters: NO_COUNTERS,
-});

@@ -2,6 +2,7 @@
 
 import { Command } from "commander";
 import { formatByteSize } from "../../base/byte-size.js";
+import { counted } from "../../base/counted.js";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { indexInputs } from "../../client/local/index-inputs.js";
@@ -20,8 +21,6 @@ export function indexCommand(): Command {
     .action(runIndex);
 }
 
-const fileCount = (count: number): string => `${count} ${count === 1 ? "file" : "files"}`;
-
 async function runIndex(inputs: readonly string[], flags: { readonly quiet?: boolean }): Promise<void> {
   const observer = stderrObserver(flags);
   const result = await indexInputs(inputs, observer.onProgress).finally(() => observer.onIdle?.());
@@ -29,16 +28,13 @@ async function runIndex(inputs: readonly string[], flags: { readonly quiet?: boo
   if (flags.quiet !== true && built + current > 0) {
     const upToDate = current === 0 ? "" : `; ${current} ${current === 1 ? "was" : "were"} already indexed`;
     const sizes = `${formatByteSize(indexBytes)} for ${formatByteSize(textBytes)} of text`;
-    standardOutput().write(`Indexed ${fileCount(built)}${upToDate}. The index takes ${sizes}.\n`);
+    standardOutput().write(`Indexed ${counted(built, "file")}${upToDate}. The index takes ${sizes}.\n`);
   }
   if (skipped.length > 0) {
     const rule = "only compressed files are indexed, except for encrypted files and tar archives";
     printNotes([`skipped ${safeText(nameList(skipped))}: ${rule}`], flags);
   }
   const last = failures.at(-1);
-  printNotes(
-    failures.slice(0, -1).map(({ message }) => message),
-    {},
-  );
+  printNotes(failures.slice(0, -1).map(({ message }) => message));
   if (last !== undefined) throw last;
 }

@@ -6,7 +6,7 @@ import { Command, Option } from "commander";
 import { isHostPort } from "../../base/host-port.js";
 import { shellWord } from "../../base/shell-word.js";
 import { configDirectory } from "../../client/config-directory.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { type SignedIn, saveSignedIn, signedInOf } from "../../client/remote/signed-in.js";
 import { type Credential, newUserKey, serverName } from "../../credentials/certificates.js";
@@ -47,16 +47,14 @@ async function runLogin(
   address: string,
   { token, sso, fingerprint, files, grpc: forwarded }: LoginFlags,
 ): Promise<void> {
-  if (token === undefined && sso !== true) throw new CommandError(EXIT.usage, "pass --token TOKEN or --sso");
-  if (!isHostPort(address)) {
-    throw new CommandError(EXIT.usage, `${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
-  }
+  if (token === undefined && sso !== true) throw usageError("pass --token TOKEN or --sso");
+  if (!isHostPort(address)) throw usageError(`${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
   if (forwarded !== undefined && !isHostPort(forwarded))
-    throw new CommandError(EXIT.usage, `--grpc ${JSON.stringify(forwarded)} is not HOST:PORT, such as localhost:17401`);
+    throw usageError(`--grpc ${JSON.stringify(forwarded)} is not HOST:PORT, such as localhost:17401`);
   // A token can be redeemed only once, so this check comes first.
   const directory = files ?? configDirectory();
   const exposure = platform.exposureIn(directory);
-  if (exposure !== undefined) throw new CommandError(EXIT.usage, `cannot save credentials: ${directory} ${exposure}`);
+  if (exposure !== undefined) throw usageError(`cannot save credentials: ${directory} ${exposure}`);
   const { credential, grpc } =
     token === undefined
       ? await (await import("../cluster/sso-login.js")).signInWithSso(address, fingerprint)
@@ -92,11 +90,12 @@ async function redeem(
   text: string,
 ): Promise<{ readonly credential: Credential; readonly grpc: string }> {
   const token = decodeToken(text);
-  if (token === undefined) throw new CommandError(EXIT.usage, "--token is not valid; a token starts with logmr-join-");
+  if (token === undefined) throw usageError("--token is not valid; a token starts with logmr-join-");
   const { key, publicKey } = newUserKey();
-  const { certificate, issuer, grpc } = await signIn(address, token, publicKey).catch((error: unknown) =>
-    refuse(address, error),
-  );
+  const { certificate, issuer, grpc } = await signIn(address, token, publicKey).catch(async (error: unknown) => {
+    const reason = error instanceof AdmissionError ? error.message : await tokenProblem(address, error);
+    throw new CommandError(EXIT.unreachable, `cannot sign in at ${address}: ${reason}`, error);
+  });
   return { credential: { key, certificate, issuer }, grpc };
 }
 
@@ -115,9 +114,4 @@ function writeFiles(directory: string, { certificate, key, issuer, cluster, name
     `Wrote ca.pem, cert.pem and key.pem for ${name} to ${shellWord(directory)}.\n` +
     `The gRPC address is ${grpc}. The TLS server name of every node is ${serverName(cluster)}.\n`
   );
-}
-
-async function refuse(address: string, error: unknown): Promise<never> {
-  const reason = error instanceof AdmissionError ? error.message : await tokenProblem(address, error);
-  throw new CommandError(EXIT.unreachable, `cannot sign in at ${address}: ${reason}`, error);
 }

@@ -7,17 +7,18 @@ import { logPatterns } from "../../client/log-patterns.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
+import { noteTexts } from "../../job/note.js";
 import { formatCount } from "../../report/figures.js";
 import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
   addInputOptions,
+  addQuietOptions,
   addResourceOptions,
   clientOptionsOf,
   maxResultOption,
   OPTIONAL_INPUTS_HELP,
-  verboseOption,
 } from "../options/query-options.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
@@ -25,6 +26,7 @@ import { withLogZone } from "../options/with-log-zone.js";
 import { wrappedFor } from "../output/print-message.js";
 import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
+import { terminalRows } from "../output/terminal-columns.js";
 import { patternRows, patternSummary } from "../search/pattern-table.js";
 import { printerFor } from "../search/record-printer.js";
 import {
@@ -42,7 +44,6 @@ interface Flags extends Omit<SearchFlags, "output"> {
   readonly all?: boolean;
 }
 
-const DEFAULT_ROWS = 24;
 /** The rows of a terminal that the summary and the prompt take. */
 const RESERVED_ROWS = 4;
 
@@ -62,11 +63,7 @@ export function patternsCommand(): Command {
     .addOption(new Option("--all", "print all patterns").conflicts("lines"))
     .addOption(seekOption())
     .addOption(noSeekOption());
-  addInputOptions(command)
-    .addOption(listingOutputOption())
-    .optionsGroup(GROUP.output)
-    .option("--quiet", "suppress notes, progress and the summary")
-    .addOption(verboseOption());
+  addQuietOptions(addInputOptions(command).addOption(listingOutputOption()), "notes, progress and the summary");
   return addResourceOptions(command).addOption(nodeOption()).addOption(maxResultOption().helpGroup(GROUP.cluster));
 }
 
@@ -91,21 +88,14 @@ async function runPatterns(first: string | undefined, others: readonly string[],
   if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));
   else printTable(result.value, flags, times.timeZone);
   noteWarnings(result.value.includesUnparsed ? { ...result, leftOut: undefined } : result, flags);
-  if (flags.seek === true)
-    printNotes(
-      seekNotes(result.skippedBytes).map(({ text }) => text),
-      flags,
-    );
+  if (flags.seek === true) printNotes(noteTexts(seekNotes(result.skippedBytes)), flags);
 }
 
 function printTable(result: PatternResult, { lines, all, quiet }: Flags, timeZone: string | undefined): void {
   const printer = printerFor({}, parseSearch(""), { timeZone });
   const [header = "", ...rows] = patternRows(result, printer);
-  const { isTTY, rows: height } = standardOutput();
-  let space =
-    isTTY !== true || all === true || lines !== undefined
-      ? Number.POSITIVE_INFINITY
-      : (height || DEFAULT_ROWS) - RESERVED_ROWS - 2;
+  const fitsScreen = standardOutput().isTTY === true && all !== true && lines === undefined;
+  let space = fitsScreen ? terminalRows(standardOutput()) - RESERVED_ROWS - 2 : Number.POSITIVE_INFINITY;
   const shown = rows.slice(0, lines).filter((row, index) => {
     space -= row.split("\n").length - 1;
     return space >= 0 || index === 0;

@@ -6,7 +6,7 @@ import { Command } from "commander";
 import { safeJson } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { withDefaultInputs } from "../../client/default-inputs.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { explainedQuery, isPlainFile } from "../../client/explain-result.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
@@ -84,7 +84,7 @@ function resolveOutput({ output, ...rest }: ParsedFlags): Flags {
   if (output === "chart") return { ...rest, output: "table", drawsChart: true };
   if (output !== "parquet") return { ...rest, output };
   if (rest.o === undefined && standardOutput().isTTY) {
-    throw new CommandError(EXIT.usage, "Parquet cannot be shown on a terminal; add -o FILE.parquet");
+    throw usageError("Parquet cannot be shown on a terminal; add -o FILE.parquet");
   }
   return { ...rest, writesParquet: true };
 }
@@ -95,7 +95,7 @@ async function runQuery(first: string, others: readonly string[], parsed: Parsed
   const startedMs = monotonicMs();
   if (inputs.length === 0 && existsSync(sql)) {
     const problem = `"${sql}" is a file, but a query is expected first: logmr query "SELECT …" ${shellWord(sql)}`;
-    throw new CommandError(EXIT.usage, problem);
+    throw usageError(problem);
   }
   const read = await inputsOrPipe(inputs, flags, { sql });
   // Encoding Parquet needs memory while the result is still held.
@@ -189,7 +189,7 @@ function rejectClusterFlags(flags: Flags): void {
   if (given === undefined) return;
   const flag = `--${given.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
   const problem = `${flag} applies only to a cluster, but this query is local`;
-  throw new CommandError(EXIT.usage, `${problem}; omit it, or query a source with --node`);
+  throw usageError(`${problem}; omit it, or query a source with --node`);
 }
 
 /** CSV, JSON and NDJSON in a pipe can be written during the scan. A terminal needs escaping, and a file is replaced atomically. */

@@ -4,7 +4,7 @@ import { Command, Option } from "commander";
 import { definedOnly } from "../../base/defined-only.js";
 import { safeDocument, safeText } from "../../base/safe-text.js";
 import { withDefaultInputs } from "../../client/default-inputs.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import { checkCondition } from "../../engine/front/sql.js";
 import { type MaskChoice, withDefaultMask } from "../../job/default-mask.js";
@@ -89,8 +89,6 @@ async function runReport(named: readonly string[], flags: ReportFlags): Promise<
 
 async function readPanels({ panels, anonymize }: ReportFlags): Promise<ReportSettings["panels"]> {
   if (panels === undefined) return undefined;
-  if (anonymize) {
-    throw new CommandError(EXIT.usage, "--anonymize cannot be used with --panels, because panels may show any field");
-  }
+  if (anonymize) throw usageError("--anonymize cannot be used with --panels, because panels may show any field");
   return (await import("../report/panels-file.js")).readPanelsFile(panels);
 }

@@ -3,7 +3,7 @@
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 import { ID_SUFFIX_LENGTH, idSuffix, retirementEffects } from "../cluster/member-lines.js";
@@ -31,7 +31,7 @@ export function retireCommand(): Command {
 }
 
 async function retire(names: readonly string[], { node, dead, yes }: RetireFlags): Promise<void> {
-  if (names.length === 0 && !dead) throw new CommandError(EXIT.usage, "name the members to retire, or pass --dead");
+  if (names.length === 0 && !dead) throw usageError("name the members to retire, or pass --dead");
   const { self, members } = await withNode(node, (client) => client.cluster());
   const chosen = new Set([...names.map((name) => findMember(members, name)), ...(dead ? members.filter(isDead) : [])]);
   if (chosen.size === 0) {
@@ -47,7 +47,7 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
   const label = nameList([...chosen].map(({ name }) => safeText(name)));
   if (includesSelf && other === undefined) {
     const problem = chosen.size === 1 ? "is the only member; stop it" : "are the only members; stop them";
-    throw new CommandError(EXIT.usage, `${label} ${problem} instead`);
+    throw usageError(`${label} ${problem} instead`);
   }
   const counts = await withNode(through, (client) => Promise.all([...chosen].map(({ id }) => client.retire(id))));
   const copies = Math.min(...counts);
@@ -82,13 +82,10 @@ export function findMember(members: readonly ListedMember[], name: string): List
       (one) => `${one.id} (${safeText(one.name)}, ${one.state}, ${one.restricted ? "restricted" : one.listen})`,
     );
     const problem = `${safeText(name)} is the name or the ID suffix of ${named.length} members`;
-    throw new CommandError(EXIT.usage, `${problem}; use an ID instead: ${choices.join(", ")}`);
+    throw usageError(`${problem}; use an ID instead: ${choices.join(", ")}`);
   }
   const ids = named.map((one) => `${idSuffix(one)} (${one.state}, ${one.listen})`).join(", ");
-  throw new CommandError(
-    EXIT.usage,
-    `${named.length} members are named ${safeText(name)}; use an ID suffix instead: ${ids}`,
-  );
+  throw usageError(`${named.length} members are named ${safeText(name)}; use an ID suffix instead: ${ids}`);
 }
 
 function matchesOf(members: readonly ListedMember[], text: string): readonly ListedMember[] {

@@ -4,13 +4,13 @@ import { existsSync, statSync } from "node:fs";
 import { extname } from "node:path";
 import { type Command, Option } from "commander";
 import { safeJson, safeLines } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { cursorOf, parseCursor } from "../../client/search/cursor.js";
 import type { MatchCount } from "../../client/search/histogram.js";
 import type { MatchingFile } from "../../client/search/matching-files.js";
 import type { RecordColumns } from "../../client/search/record-columns.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
-import { MAX_CONTEXT, type SearchRequest } from "../../client/search/search-request.js";
+import type { SearchRequest } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { formatRows, type RowFormat } from "../../engine/front/output.js";
 import type { LogRecord, Search } from "../../engine/front/search.js";
@@ -26,12 +26,11 @@ import {
   noIndexOption,
   OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
-import { wholeNumber } from "../options/value-parsers.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { checkNotRead } from "../output/output-file.js";
 import { notesJson, noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import { terminalColumns } from "../output/terminal-columns.js";
+import { terminalColumns, terminalRows } from "../output/terminal-columns.js";
 import { checkFileOutput, fileLine } from "../search/file-lines.js";
 import { matchesOf, newestThatFit, type Runs, splitAtMatches } from "../search/fit-screen.js";
 import { isVerbatim, printerFor, type RecordOutput, RecordPrinter, shortNames } from "../search/record-printer.js";
@@ -43,32 +42,27 @@ import {
   unknownFieldError,
   usualOutput,
 } from "../search/record-table.js";
+import type { RecordFlags } from "../search/search-arguments.js";
 import {
+  addContextOptions,
   addSearchOptions,
   fieldsOption,
   highlightedOf,
   SearchCommand,
-  type SearchFlags,
   searchOf,
   splitSearchArguments,
 } from "../search/search-arguments.js";
 import { type Destination, STANDARD_OUTPUT, writingToFile } from "../search/search-destination.js";
 import { histogramLine, summaryLines } from "../search/search-summary.js";
 
-interface Flags extends Omit<SearchFlags, "output"> {
+interface Flags extends RecordFlags {
   readonly output?: RecordOutput | "json" | "csv";
   readonly count?: boolean;
   readonly follow?: boolean;
-  readonly fields?: string;
-  readonly all?: boolean;
   readonly cursor?: string;
-  readonly afterContext?: number;
-  readonly beforeContext?: number;
-  readonly context?: number;
   readonly stats?: boolean;
 }
 
-const DEFAULT_ROWS = 24;
 /** The rows of a terminal that the date, the summary and the prompt take. */
 const RESERVED_ROWS = 8;
 
@@ -89,17 +83,14 @@ export function searchCommand(): Command {
     .argument("[text]", 'words, "phrases", /regexes/ and field:value filters, with OR, NOT and parentheses')
     .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runSearch);
-  const count = wholeNumber(0, MAX_CONTEXT);
   addSearchOptions(command, "a screenful on a terminal, else all", ["json", "csv"])
     .optionsGroup("Search options:")
     .addOption(new Option("--all", "print all matches, in a pager on a terminal").conflicts(PAGING))
     .addOption(new Option("-c, --count", "print only the number of matches").conflicts([...PAGING, "fields"]))
     .addOption(new Option("-f, --follow", "then print new matches, like logmr tail").conflicts(NOT_FOLLOWED))
     .addOption(noIndexOption())
-    .option("--cursor <cursor>", "continue an earlier search with the next page of older matches")
-    .option("-A, --after-context <count>", "print this many records of the same file after each match", count)
-    .option("-B, --before-context <count>", "print this many records before each match", count)
-    .option("-C, --context <count>", "print this many records before and after each match", count)
+    .option("--cursor <cursor>", "continue an earlier search with the next page of older matches");
+  addContextOptions(command)
     .optionsGroup(GROUP.output)
     .addOption(fieldsOption())
     .option("--explain", "print the SQL of the search, without running it")
@@ -113,7 +104,7 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   const startedMs = monotonicMs();
   const { texts, inputs: named } = splitSearchArguments(first === undefined ? [] : [first, ...others], flags);
   if (texts.length === 0) {
-    throw new CommandError(EXIT.usage, "no search text; write logmr search TEXT INPUT, or '' to match every record");
+    throw usageError("no search text; write logmr search TEXT INPUT, or '' to match every record");
   }
   printNotes(swallowedTextNotes(first, flags), flags);
   const inputs = await inputsOrPipe(named, flags);
@@ -158,7 +149,7 @@ async function followSearch(
   inputs: readonly string[],
   { output, ...flags }: Flags,
 ): Promise<void> {
-  if (output === "json") throw new CommandError(EXIT.usage, "-f cannot print json; use --output ndjson");
+  if (output === "json") throw usageError("-f cannot print json; use --output ndjson");
   await (await import("./tail.js")).follow(texts, inputs, { ...flags, ...(output && { output }) });
 }
 
@@ -181,7 +172,7 @@ function layoutOf(flags: Flags, highlighted: Search): Layout {
   return { output, fields, isTTY, highlighted };
 }
 
-const screenRows = (): number => (standardOutput().rows || DEFAULT_ROWS) - RESERVED_ROWS;
+const screenRows = (): number => terminalRows(standardOutput()) - RESERVED_ROWS;
 
 function requestOf(search: Search, flags: Flags, { output, fields, isTTY }: Layout): SearchRequest {
   const {
@@ -192,8 +183,7 @@ function requestOf(search: Search, flags: Flags, { output, fields, isTTY }: Layo
   const rowsPerMatch = before + after === 0 ? 1 : before + after + 2;
   const screenful = Math.max(1, Math.floor(screenRows() / rowsPerMatch));
   const limit = printsNoRecords(flags) ? 0 : (flags.lines ?? (isTTY && flags.all !== true ? screenful : undefined));
-  if (flags.cursor !== undefined && limit === undefined)
-    throw new CommandError(EXIT.usage, "--cursor needs -n, the size of a page");
+  if (flags.cursor !== undefined && limit === undefined) throw usageError("--cursor needs -n, the size of a page");
   return {
     ...timesOf({ ...flags, seek: false }),
     search,
@@ -244,17 +234,18 @@ class SearchOutput implements SearchEvents {
     this.#hasContext = (request.before ?? 0) + (request.after ?? 0) > 0;
     this.#held = request.limit !== undefined && flags.lines === undefined ? [] : undefined;
     this.#printer = this.#printerFor([]);
-    const keep = (counts: readonly MatchCount[]): void => {
-      this.#counts = counts;
-    };
-    const keepFiles = (files: readonly MatchingFile[]): void => {
-      this.#files = files;
-    };
     if (!isTTY && output !== "text" && output !== "unwrapped")
       this.onColumns = (table) => this.#writeColumns(table, output === "raw" ? "text" : output);
     // As in grep, -l overrides -c.
-    if (flags.filesWithMatches === true) this.onFiles = keepFiles;
-    else if (flags.count === true || (output === "text" && flags.quiet !== true)) this.onCounts = keep;
+    if (flags.filesWithMatches === true) {
+      this.onFiles = (files) => {
+        this.#files = files;
+      };
+    } else if (flags.count === true || (output === "text" && flags.quiet !== true)) {
+      this.onCounts = (counts) => {
+        this.#counts = counts;
+      };
+    }
   }
 
   onStart(paths: readonly string[]): void {
@@ -304,12 +295,10 @@ class SearchOutput implements SearchEvents {
     const { output } = printer.options;
     const { node = null, file = "", container } = records[0] ?? {};
     let text = "";
-    if (output === "text") printer.align(records);
     const startsHunk = this.#hasContext && !continues;
     if (startsHunk && output === "text") text = printer.rule([node ?? [], container?.name ?? file].flat().join(" "));
     if (startsHunk && output === "raw" && !this.#isFirst) text = "--\n";
-    for (const record of records) text += printer.format(record);
-    return text;
+    return text + printer.formatAll(records);
   }
 
   /** Writes the newest matches that fit on the screen. */

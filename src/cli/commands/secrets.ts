@@ -11,15 +11,14 @@ import {
   listingText,
   nodeOption,
 } from "../options/listing.js";
-import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
   addInputOptions,
+  addQuietOptions,
   addResourceOptions,
   clientOptionsOf,
   OPTIONAL_INPUTS_HELP,
   type QueryFlags,
-  verboseOption,
 } from "../options/query-options.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { noteWarnings, printNotes } from "../output/result-notes.js";
@@ -39,11 +38,7 @@ const COLUMNS: readonly ListingColumn<SensitiveFinding>[] = [
 
 export function secretsCommand(): Command {
   const command = new Command("secrets").argument("[inputs...]", OPTIONAL_INPUTS_HELP).action(runSecrets);
-  addInputOptions(command)
-    .addOption(listingOutputOption())
-    .optionsGroup(GROUP.output)
-    .option("--quiet", "suppress notes and progress")
-    .addOption(verboseOption());
+  addQuietOptions(addInputOptions(command).addOption(listingOutputOption()));
   return addResourceOptions(command).addOption(nodeOption());
 }
 

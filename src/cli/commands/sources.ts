@@ -2,6 +2,7 @@
 
 import { Command, Option } from "commander";
 import { formatByteSize } from "../../base/byte-size.js";
+import { counted } from "../../base/counted.js";
 import {
   type FileFigures,
   groupByLog,
@@ -88,11 +89,10 @@ const LOG_COLUMNS: readonly ListingColumn<LogFiles<ListedFile>>[] = [
 function summaryOf(name: string, files: readonly ListedFile[], isPartial: boolean): string {
   const { bytes, keptBytes, firstTime, lastTime } = totalsOf(files);
   const size = `${isPartial ? "at least " : ""}${formatByteSize(bytes)}`;
-  const count = `${files.length} ${files.length === 1 ? "file" : "files"}`;
   const kept = keptBytes === 0 ? "" : ` (${formatByteSize(keptBytes)} from kept logs)`;
   const times =
     firstTime && lastTime ? `, from ${shortTime(firstTime)} to ${shortTime(lastTime)} ${userZone() ?? "UTC"}` : "";
-  return `${safeText(name)}: ${size} in ${count}${kept}${times}\n`;
+  return `${safeText(name)}: ${size} in ${counted(files.length, "file")}${kept}${times}\n`;
 }
 
 /** A large cluster may have a log for each of its pods. */
@@ -131,16 +131,8 @@ export function sourcesCommand(): Command {
       const { files, unreachable, omitted, notes } = await withNode(flags.node, (client) => client.sources());
       const listed = files.map(
         ({ name, path, bytes, holders, format, shared, tailBytes, kept, keeping, firstMs, lastMs }): ListedFile => ({
-          ...{
-            name,
-            path,
-            bytes: Number(bytes),
-            holders: holders.toSorted(),
-            format,
-            shared,
-            tailBytes: Number(tailBytes),
-          },
-          ...{ kept, firstTime: listedTime(firstMs), lastTime: listedTime(lastMs) },
+          ...{ name, path, bytes: Number(bytes), holders: holders.toSorted(), format, shared },
+          ...{ tailBytes: Number(tailBytes), kept, firstTime: listedTime(firstMs), lastTime: listedTime(lastMs) },
           ...(keeping && { keeping }),
         }),
       );

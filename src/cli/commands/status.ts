@@ -1,14 +1,14 @@
 /** `logmr status`: shows the progress of a job, once or until it ends. Without a job ID, lists all jobs. */
 
 import { Command } from "commander";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { warningsOf } from "../../client/remote/job-result.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import type { JobStatus } from "../../job/status.js";
-import { jobColumnsFor } from "../cluster/job-listing.js";
+import { printJobs } from "../cluster/job-listing.js";
 import { LiveStatus } from "../cluster/live-status.js";
-import { jsonLine, type ListingFormat, listingOutputOption, listingText, nodeOption } from "../options/listing.js";
+import { jsonLine, type ListingFormat, listingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { verboseOption } from "../options/query-options.js";
 import { noteInputs } from "../output/result-notes.js";
@@ -33,14 +33,9 @@ export function statusCommand(): Command {
 }
 
 async function runStatus(job: string | undefined, flags: StatusFlags): Promise<void> {
-  if (job === undefined && flags.follow)
-    throw new CommandError(EXIT.usage, "--follow needs a job ID: logmr status JOB --follow");
+  if (job === undefined && flags.follow) throw usageError("--follow needs a job ID: logmr status JOB --follow");
   await withNode(flags.node, async (client) => {
-    if (job === undefined) {
-      const jobs = await client.jobs();
-      standardOutput().write(listingText(jobs, jobColumnsFor(jobs), flags.output, standardOutput()));
-      return;
-    }
+    if (job === undefined) return printJobs(await client.jobs(), flags.output);
     if (flags.follow) await follow(client, job, flags.output);
     const status = await client.status(job);
     if (!flags.follow) show(status, flags.output, false);
@@ -58,8 +53,7 @@ async function follow(client: RoamingClient, job: string, format: ListingFormat 
 
 /** With `isOneOfMany`, JSON is printed on a single line. */
 function show(status: JobStatus, format: ListingFormat | undefined, isOneOfMany: boolean): void {
-  const chosen = format ?? (standardOutput().isTTY ? "table" : "json");
-  if (chosen === "json") {
-    standardOutput().write(jsonLine(status, isOneOfMany ? undefined : 2));
-  } else standardOutput().write(listingText([status], jobColumnsFor([status]), "table", standardOutput()));
+  const stream = standardOutput();
+  if (listingFormat(format, stream) === "json") stream.write(jsonLine(status, isOneOfMany ? undefined : 2));
+  else printJobs([status], "table");
 }

@@ -2,7 +2,7 @@
 
 import { Command } from "commander";
 import { withDefaultInputs } from "../../client/default-inputs.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { nodeFor } from "../../client/open-client.js";
 import { withNode } from "../../client/remote/connect.js";
 import { awaitResult, jobRequestOf, submitJob } from "../../client/remote/jobs.js";
@@ -41,7 +41,7 @@ async function runSubmit(
   const node = inputs.length === 0 ? flags.node : await nodeFor(given);
   if (inputs.length > 0 && node === undefined) {
     const advice = "name a source such as web:access.log and pass --node, or use logmr query for local files";
-    throw new CommandError(EXIT.usage, `submit reads only a cluster's sources; ${advice}`);
+    throw usageError(`submit reads only a cluster's sources; ${advice}`);
   }
   noteIgnoredPipe(flags);
   await withNode(node, async (client) => {

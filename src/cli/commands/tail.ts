@@ -2,11 +2,11 @@
 
 import { existsSync, statSync } from "node:fs";
 import type { Command } from "commander";
+import { countedWithCommas } from "../../base/counted.js";
 import { safeJson, safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { EXIT, usageError } from "../../client/exit-codes.js";
 import type { TailGap } from "../../client/library/types.js";
-import { MAX_CONTEXT } from "../../client/search/search-request.js";
-import { counted, RateLimit } from "../../client/tail/rate-limit.js";
+import { RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail, type TailEvents, type TailStart } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
 import { fileKeyOf, type LogRecord, type Search } from "../../engine/front/search.js";
@@ -15,11 +15,11 @@ import { isJournalName } from "../../sources/journal/journal-name.js";
 import { nodeOption } from "../options/listing.js";
 import { clientOptionsOf, OPTIONAL_INPUTS_HELP } from "../options/query-options.js";
 import { printRestrictedNotice } from "../options/restricted-notice.js";
-import { wholeNumber } from "../options/value-parsers.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
 import { printMessage } from "../output/print-message.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
+import { terminalRows } from "../output/terminal-columns.js";
 import { checkFileOutput, fileLine } from "../search/file-lines.js";
 import { newestThatFit, type Runs, splitAtMatches } from "../search/fit-screen.js";
 import {
@@ -37,26 +37,21 @@ import {
   unknownFieldError,
   usualOutput,
 } from "../search/record-table.js";
+import type { RecordFlags } from "../search/search-arguments.js";
 import {
+  addContextOptions,
   addSearchOptions,
   fieldsOption,
   highlightedOf,
   SearchCommand,
-  type SearchFlags,
   searchOf,
   splitOptionalText,
 } from "../search/search-arguments.js";
 
-interface Flags extends Omit<SearchFlags, "output"> {
+interface Flags extends RecordFlags {
   readonly output?: RecordOutput | "csv";
-  readonly fields?: string;
-  readonly all?: boolean;
-  readonly afterContext?: number;
-  readonly beforeContext?: number;
-  readonly context?: number;
 }
 
-const DEFAULT_ROWS = 24;
 /** The rows of a terminal that the command, the heading and the date take. */
 const RESERVED_ROWS = 4;
 /** How often skipped lines are reported. */
@@ -69,15 +64,12 @@ export function tailCommand(): Command {
     .argument("[text]", "print only the records that match this search, in the syntax of logmr search")
     .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runTail);
-  const count = wholeNumber(0, MAX_CONTEXT);
   addSearchOptions(command, "a screenful on a terminal, else all", ["csv"])
     .addOption(fieldsOption())
     .optionsGroup("Search options:")
     .option("-f, --follow", "do nothing, because tail always follows")
-    .option("--all", "print every new line on a terminal, however fast the logs grow")
-    .option("-A, --after-context <count>", "print this many records of the same file after each match", count)
-    .option("-B, --before-context <count>", "print this many records before each match", count)
-    .option("-C, --context <count>", "print this many records before and after each match", count);
+    .option("--all", "print every new line on a terminal, however fast the logs grow");
+  addContextOptions(command);
   command.options.find(({ long }) => long === "--until")?.hideHelp();
   return command.addOption(nodeOption());
 }
@@ -89,9 +81,9 @@ async function runTail(first: string | undefined, others: readonly string[], fla
 
 /** Also runs `logmr search -f`. */
 export async function follow(texts: readonly string[], inputs: readonly string[], flags: Flags): Promise<void> {
-  if (flags.until !== undefined) throw new CommandError(EXIT.usage, "a tail has no end; use logmr search with --until");
+  if (flags.until !== undefined) throw usageError("a tail has no end; use logmr search with --until");
   if (flags.invertMatch === true && texts.length === 0)
-    throw new CommandError(EXIT.usage, "-v needs the text to exclude, as in logmr tail -v healthz app.log");
+    throw usageError("-v needs the text to exclude, as in logmr tail -v healthz app.log");
   const search = searchOf(texts, flags, true);
   const listsFiles = flags.filesWithMatches === true;
   if (listsFiles) checkFileOutput(flags.output);
@@ -134,7 +126,7 @@ export async function follow(texts: readonly string[], inputs: readonly string[]
   finish();
 }
 
-const screenRows = (): number => (standardOutput().rows || DEFAULT_ROWS) - RESERVED_ROWS;
+const screenRows = (): number => terminalRows(standardOutput()) - RESERVED_ROWS;
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
@@ -177,17 +169,18 @@ class TailOutput implements TailEvents {
     if (nodes !== undefined && !this.#isQuiet) printRestrictedNotice(this.#node);
     if (this.#isQuiet || files === undefined) return;
     const where =
-      nodes === undefined ? "" : ` on ${nodes.count - nodes.missing.length} of ${counted(nodes.count, "node")}`;
+      nodes === undefined
+        ? ""
+        : ` on ${nodes.count - nodes.missing.length} of ${countedWithCommas(nodes.count, "node")}`;
     const prefix = this.#printer.options.output === "text" ? "" : "logmr: ";
-    standardError().write(`${prefix}Following ${counted(files, "file")}${where}. Ctrl-C stops.\n`);
+    standardError().write(`${prefix}Following ${countedWithCommas(files, "file")}${where}. Ctrl-C stops.\n`);
   }
 
   onRecords(records: readonly LogRecord[], isLive: boolean): Promise<void> {
     if (this.#listed !== undefined) return this.#write(this.#newNames(records, this.#listed));
     const shown = isLive ? (this.#limit?.admit(records) ?? records) : this.#earlier(records);
     if (this.#table !== undefined) return this.#write(shown.length === 0 ? "" : this.#table.format(shown));
-    if (this.#printer.options.output === "text") this.#printer.align(shown);
-    return this.#write(shown.map((record) => this.#printer.format(record)).join(""));
+    return this.#write(this.#printer.formatAll(shown));
   }
 
   #newNames(records: readonly LogRecord[], listed: Set<string>): string {
@@ -199,14 +192,7 @@ class TailOutput implements TailEvents {
   #earlier(records: readonly LogRecord[]): readonly LogRecord[] {
     if (!this.#fitsScreen) return records;
     const { options } = this.#printer;
-    const trialText = (runs: Runs): string => {
-      const printer = new RecordPrinter(options);
-      printer.align(runs.flat());
-      return runs
-        .flat()
-        .map((record) => printer.format(record))
-        .join("");
-    };
+    const trialText = (runs: Runs): string => new RecordPrinter(options).formatAll(runs.flat());
     return newestThatFit(splitAtMatches(records, 0), trialText, options.width, screenRows()).flat();
   }
 

@@ -9,10 +9,10 @@ import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import {
   addInputOptions,
+  addQuietOptions,
   addResourceOptions,
   clientOptionsOf,
   OPTIONAL_INPUTS_HELP,
-  verboseOption,
 } from "../options/query-options.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
@@ -68,12 +68,10 @@ export function whyCommand(): Command {
     )
     .addOption(seekOption())
     .addOption(noSeekOption());
-  const output = new Option("--output <format>", "print text or json (default: text)");
-  addInputOptions(command)
-    .optionsGroup(GROUP.output)
-    .addOption(output.argParser(outputOf(["text", "json"])))
-    .option("--quiet", "suppress notes and progress")
-    .addOption(verboseOption());
+  const output = new Option("--output <format>", "print text or json (default: text)").argParser(
+    outputOf(["text", "json"]),
+  );
+  addQuietOptions(addInputOptions(command).optionsGroup(GROUP.output).addOption(output));
   return addResourceOptions(command).addOption(nodeOption());
 }
 

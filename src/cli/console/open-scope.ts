@@ -1,6 +1,6 @@
 /** Checks the inputs of `logmr ui` and `logmr mcp`, which serve requests about them until they are stopped. */
 
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { nodeFor } from "../../client/open-client.js";
 import { defaultNode } from "../../client/remote/default-node.js";
 import { type ClusterView, ClusterWatch } from "../../service/cluster-watch.js";
@@ -50,7 +50,7 @@ export async function openScope(
 /** Returns the watch of the cluster, or undefined for local files. */
 async function checkInputs(inputs: readonly string[], flags: ScopeFlags): Promise<ClusterWatch | undefined> {
   if (inputs.includes("-")) {
-    throw new CommandError(EXIT.usage, "the server rereads its inputs, so it cannot read standard input; name files");
+    throw usageError("the server rereads its inputs, so it cannot read standard input; name files");
   }
   const node = inputs.length === 0 ? (flags.node ?? defaultNode()) : await nodeFor({ inputs, node: flags.node });
   if (node !== undefined) {
@@ -58,9 +58,7 @@ async function checkInputs(inputs: readonly string[], flags: ScopeFlags): Promis
     await watch.start();
     return watch;
   }
-  if (inputs.length === 0) {
-    throw new CommandError(EXIT.usage, "no input; name files or directories, such as /var/log, or pass --node");
-  }
+  if (inputs.length === 0) throw usageError("no input; name files or directories, such as /var/log, or pass --node");
   const { checkInput } = await import("../../client/local/local-tail.js");
   for (const input of inputs) if (!isUrl(input)) checkInput(input);
   await stateOfInputs(inputs.filter(isUrl));

@@ -1,7 +1,6 @@
 /** Starts the server of the web console, for `logmr ui` and `logmr demo`. */
 
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,11 +8,11 @@ import { createSecureContext } from "node:tls";
 import { InvalidArgumentError, Option } from "commander";
 import { formatHostPort, type HostPort, isHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
 import { messageOf } from "../../base/message-of.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, EXIT, usageError } from "../../client/exit-codes.js";
 import { serveConsole } from "../../console/server.js";
 import { SignIn } from "../../console/sign-in/sign-in.js";
 import { withUsableWildcard } from "../../runtime/host-addresses.js";
-import { asInputError } from "../../sources/model/input-error.js";
+import { readInputFile } from "../options/read-named-file.js";
 import { openBrowser } from "../output/open-browser.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
@@ -91,7 +90,7 @@ async function listen(server: Server, address: HostPort, mayMove: boolean): Prom
     if (mayMove) return await listen(server, { ...address, port: 0 }, false);
     const reason = cause instanceof Error && "code" in cause ? cause.code : cause;
     const problem = `cannot listen on ${formatHostPort(address)}: ${reason}`;
-    throw new CommandError(EXIT.usage, `${problem}; choose another address with --listen`, cause);
+    throw usageError(`${problem}; choose another address with --listen`, cause);
   }
   const bound = server.address();
   return typeof bound === "object" && bound !== null ? bound.port : address.port;
@@ -99,21 +98,12 @@ async function listen(server: Server, address: HostPort, mayMove: boolean): Prom
 
 function readTls({ tlsCert, tlsKey }: ConsoleFlags): { readonly cert: Buffer; readonly key: Buffer } | undefined {
   if (tlsCert === undefined && tlsKey === undefined) return undefined;
-  if (tlsCert === undefined || tlsKey === undefined) {
-    throw new CommandError(EXIT.usage, "--tls-cert and --tls-key must be used together");
-  }
-  const read = (path: string): Buffer => {
-    try {
-      return readFileSync(path);
-    } catch (error) {
-      throw asInputError(error, path);
-    }
-  };
-  const tls = { cert: read(tlsCert), key: read(tlsKey) };
+  if (tlsCert === undefined || tlsKey === undefined) throw usageError("--tls-cert and --tls-key must be used together");
+  const tls = { cert: readInputFile(tlsCert), key: readInputFile(tlsKey) };
   try {
     createSecureContext(tls);
   } catch (cause) {
-    throw new CommandError(EXIT.usage, `${tlsCert} and ${tlsKey} are not a PEM certificate and its key`, cause);
+    throw usageError(`${tlsCert} and ${tlsKey} are not a PEM certificate and its key`, cause);
   }
   return tls;
 }

@@ -13,6 +13,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
+import { orElse } from "../../base/or-else.js";
 import type * as scan from "../../executor/worker.js";
 import type * as client from "./client.js";
 import type * as command from "./command.js";
@@ -42,13 +43,8 @@ export const codeCacheOf = (name: keyof Bundles): string =>
 export const WARM_UP_LOCK = join(__dirname, "warm-up.lock");
 
 /** A cache that is missing or unreadable only makes the command slower. */
-function readCache(name: keyof Bundles): { readonly cachedData?: Buffer } {
-  try {
-    return { cachedData: readFileSync(codeCacheOf(name)) };
-  } catch {
-    return {};
-  }
-}
+const readCache = (name: keyof Bundles): { readonly cachedData?: Buffer } =>
+  orElse<object>(() => ({ cachedData: readFileSync(codeCacheOf(name)) }), {});
 
 /** Compiles a bundle without running it. The build has wrapped the bundle in a function. */
 export function compileBundle(name: keyof Bundles): Script {

@@ -6,6 +6,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
+import { orElse } from "../../base/or-else.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import {
   HELPER_OPTIONS,
@@ -68,10 +69,6 @@ function isScanning(command: string, rest: readonly string[]): boolean {
 
 /** Returns 0 for an argument that is not a file, such as a query, a flag or a glob. */
 function fileBytes(path: string): number {
-  try {
-    const info = statSync(path, { throwIfNoEntry: false });
-    return info?.isFile() === true ? info.size : 0;
-  } catch {
-    return 0;
-  }
+  const info = orElse(() => statSync(path, { throwIfNoEntry: false }), undefined);
+  return info?.isFile() === true ? info.size : 0;
 }

@@ -3,30 +3,21 @@
 import { spawn } from "node:child_process";
 import { accessSync, constants, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { succeeds } from "../../base/or-else.js";
 import { BUNDLE_NAMES, codeCacheOf, WARM_UP_LOCK } from "./code-cache.js";
 
 /** A warm-up removes the lock when it succeeds. After a failure, the next attempt waits this long. */
 const RETRY_MS = 10 * 60_000;
 
-function isReadable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isReadable = (path: string): boolean => succeeds(() => accessSync(path, constants.R_OK));
 
 /** Returns false if another command holds the lock, or if the package is read-only. */
 function takeLock(): boolean {
-  try {
+  return succeeds(() => {
     const lockedMs = statSync(WARM_UP_LOCK, { throwIfNoEntry: false })?.mtimeMs;
     if (lockedMs !== undefined && Math.abs(Date.now() - lockedMs) > RETRY_MS) rmSync(WARM_UP_LOCK);
     writeFileSync(WARM_UP_LOCK, "", { flag: "wx" });
-    return true;
-  } catch {
-    return false;
-  }
+  });
 }
 
 /** Does nothing if the package has caches for this version of Node. Never throws. */

@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { localNode, SERVICE_DATA_DIR } from "../../client/remote/default-node.js";
 import { GROUP } from "./option-groups.js";
 
@@ -17,7 +17,7 @@ export function withDataDir(command: Command): Command {
   return command.hook("preAction", (_command, action) => {
     const { dataDir, node } = action.optsWithGlobals<{ readonly dataDir?: string; readonly node?: string }>();
     if (dataDir === undefined) return;
-    if (node !== undefined) throw new CommandError(EXIT.usage, "--node and --data-dir cannot be used together");
+    if (node !== undefined) throw usageError("--node and --data-dir cannot be used together");
     action.setOptionValue("node", localNode(dataDir));
   });
 }

@@ -4,8 +4,9 @@
  */
 
 import { readlinkSync } from "node:fs";
+import { orElse } from "../../base/or-else.js";
 import { namedInputs } from "../../client/default-inputs.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, usageError } from "../../client/exit-codes.js";
 import { defaultNode } from "../../client/remote/default-node.js";
 import { isPipe, platform, showsDescriptors } from "../../runtime/platform.js";
 import { exactFstat, exactStat } from "../../sources/files/file-identity.js";
@@ -53,7 +54,7 @@ function isStdinExplicit(): boolean {
   if (value === "") return false;
   if (value.toLowerCase() === "explicit") return true;
   const advice = "set it to explicit to prefer a default cluster to piped data, or unset it";
-  throw new CommandError(EXIT.usage, `LOGMR_STDIN is ${JSON.stringify(value)}; ${advice}`);
+  throw usageError(`LOGMR_STDIN is ${JSON.stringify(value)}; ${advice}`);
 }
 
 async function readsPipe(stdin: ExactStats, flags: Flags, hasDefault: boolean): Promise<boolean> {
@@ -101,21 +102,13 @@ export function noteIgnoredPipe(flags: Flags): void {
 
 /** Returns undefined for a terminal, /dev/null or a closed descriptor. */
 function redirectedStdin(): ExactStats | undefined {
-  try {
-    const stats = exactFstat(0);
-    return isPipe(stats) || stats.isSocket() || stats.isFile() ? stats : undefined;
-  } catch {
-    return undefined;
-  }
+  const stats = orElse(() => exactFstat(0), undefined);
+  return stats && (isPipe(stats) || stats.isSocket() || stats.isFile()) ? stats : undefined;
 }
 
 export function hasDefaultCluster(): boolean {
-  try {
-    return defaultNode() !== undefined;
-  } catch {
-    // The command reports the problem if it needs the cluster.
-    return true;
-  }
+  // After a failure, the command reports the problem if it needs the cluster.
+  return orElse(() => defaultNode() !== undefined, true);
 }
 
 async function awaitData(waitMs: number): Promise<StdinState> {
@@ -133,13 +126,9 @@ function stateOfFile({ size }: ExactStats): StdinState {
 
 /** Whether standard input is also that of the parent process, or was set up for this command. Only Linux shows that. */
 function inheritanceOf({ dev, ino }: ExactStats): "inherited" | "own" | "unknown" {
-  if (!showsDescriptors()) return "unknown";
-  try {
-    const parents = exactStat(`/proc/${process.ppid}/fd/0`);
-    return parents.dev === dev && parents.ino === ino ? "inherited" : "own";
-  } catch {
-    return "unknown";
-  }
+  const parents = showsDescriptors() ? orElse(() => exactStat(`/proc/${process.ppid}/fd/0`), undefined) : undefined;
+  if (parents === undefined) return "unknown";
+  return parents.dev === dev && parents.ino === ino ? "inherited" : "own";
 }
 
 /** Whether a shell created the pipe for this command, as in `grep x app.log | logmr`. Such a pipe counts even if it is empty or slow. */
@@ -147,10 +136,6 @@ function isShellPipeline(stdin: ExactStats): boolean {
   // Cron, ssh and other programs that pass an idle pipe have no terminal.
   if (!showsDescriptors()) return isPipe(stdin) && process.stderr.isTTY === true;
   if (!isPipe(stdin) || inheritanceOf(stdin) !== "own") return false;
-  try {
-    const isAnonymous = readlinkSync("/proc/self/fd/0").startsWith("pipe:");
-    return isAnonymous && SHELL.test(readlinkSync(`/proc/${process.ppid}/exe`));
-  } catch {
-    return false;
-  }
+  const targetOf = (link: string): string => orElse(() => readlinkSync(link), "");
+  return targetOf("/proc/self/fd/0").startsWith("pipe:") && SHELL.test(targetOf(`/proc/${process.ppid}/exe`));
 }

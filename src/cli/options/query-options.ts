@@ -2,7 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseByteSize } from "../../base/byte-size.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import { useCountriesOf } from "../../client/local/own-countries.js";
 import type { ClientOptions, TimeRange } from "../../client/query-client.js";
 import type { TimeFlags } from "../../client/time-range.js";
@@ -144,20 +144,24 @@ export const addOutputFileOption = (command: Command): Command =>
       if (o === "-") action.setOptionValue("o", undefined);
       else if (o === "md" || OUTPUT_FORMATS.some((format) => format === o)) {
         const advice = `use --output ${o} to select the format, or -o ./${o} for a file of that name`;
-        throw new CommandError(EXIT.usage, `-o takes a file name; ${advice}`);
+        throw usageError(`-o takes a file name; ${advice}`);
       } else if (isParquetName(o) && action.name() !== "query" && action.getOptionValueSource("output") !== "cli") {
-        throw new CommandError(EXIT.usage, "only logmr query writes Parquet; use it, or choose another -o");
+        throw usageError("only logmr query writes Parquet; use it, or choose another -o");
       } else if (o !== undefined) checkOutputFile(o);
     });
 
 export const verboseOption = (): Option => new Option("--verbose", "print all notes in full");
 
+/** Adds `--quiet` and `--verbose` to the output options. */
+export const addQuietOptions = (command: Command, suppressed = "notes and progress"): Command =>
+  command.optionsGroup(GROUP.output).option("--quiet", `suppress ${suppressed}`).addOption(verboseOption());
+
 export const addNoteOptions = (command: Command): Command =>
-  command
-    .optionsGroup(GROUP.output)
-    .option("--strict", "print the result, then exit with code 3 if any line did not parse")
-    .option("--quiet", "suppress notes and progress")
-    .addOption(verboseOption());
+  addQuietOptions(
+    command
+      .optionsGroup(GROUP.output)
+      .option("--strict", "print the result, then exit with code 3 if any line did not parse"),
+  );
 
 export const addResourceOptions = (command: Command): Command =>
   command
@@ -185,8 +189,7 @@ export const addSeekOption = (command: Command): Command =>
     .addOption(noSeekOption().hideHelp())
     .hook("preAction", (_program, action) => {
       const { seek, since } = action.opts<QueryFlags>();
-      if (seek === true && since === undefined)
-        throw new CommandError(EXIT.usage, "--seek needs --since, the time to seek to");
+      if (seek === true && since === undefined) throw usageError("--seek needs --since, the time to seek to");
     });
 
 /** Adds the options for the input and the result of a query or a job. */

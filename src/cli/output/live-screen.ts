@@ -2,9 +2,8 @@
 
 import { formatCount } from "../../report/figures.js";
 import type { OutputStream } from "./standard-streams.js";
-import { terminalColumns } from "./terminal-columns.js";
+import { terminalColumns, terminalRows } from "./terminal-columns.js";
 
-const DEFAULT_ROWS = 24;
 const [HOME, CLEAR_LINE, CLEAR_BELOW] = ["\u001b[H", "\u001b[K", "\u001b[J"];
 
 /** The last line is `note`, or the number of lines that did not fit. */
@@ -12,7 +11,7 @@ export function drawScreen(stream: OutputStream, text: string, note?: string): v
   const lines = text.trimEnd().split("\n");
   const columns = terminalColumns(stream);
   // One row is reserved for the cursor.
-  const rows = (stream.rows || DEFAULT_ROWS) - 1;
+  const rows = terminalRows(stream) - 1;
   const more = `${formatCount(lines.length - rows + 1)} more lines: enlarge the window or reduce --top`;
   const last = note ?? (lines.length > rows ? more : undefined);
   const freeRows = rows - Math.ceil((last?.length ?? 0) / columns);

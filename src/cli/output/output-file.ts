@@ -14,7 +14,7 @@ import {
 import { dirname } from "node:path";
 import { messageOf } from "../../base/message-of.js";
 import { orElse } from "../../base/or-else.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { type CommandError, usageError } from "../../client/exit-codes.js";
 import { removingAfterward } from "../../runtime/remove-on-exit.js";
 
 const FILE_MODE = 0o644;
@@ -89,7 +89,7 @@ function copyPermissions({ uid, gid, mode }: Stats, path: string): void {
 
 function cannotWrite(path: string, cause: unknown): CommandError {
   const reason = messageOf(cause);
-  return new CommandError(EXIT.usage, `cannot write ${JSON.stringify(path)}: ${reason}; choose another -o`, cause);
+  return usageError(`cannot write ${JSON.stringify(path)}: ${reason}; choose another -o`, cause);
 }
 
 /** A member of an archive has a path below a file, which fails with ENOTDIR. */

@@ -2,7 +2,8 @@
 
 import { safeDocument } from "../../base/safe-text.js";
 import { formatRows, type TextBlock } from "../../engine/front/output.js";
-import type { LazyResultTable } from "../../job/result.js";
+import type { LazyResultTable, ResultTable } from "../../job/result.js";
+import { NO_COUNTERS } from "../../job/result.js";
 import type { OutputStream } from "./standard-streams.js";
 import { tableFormat } from "./table-format.js";
 import { terminalColumns } from "./terminal-columns.js";
@@ -37,3 +38,10 @@ export async function printTable(
     await new Promise<void>((resolve) => stream.write(block, () => resolve()));
   }
 }
+
+/** Returns a table whose columns are all text. */
+export const textTable = (names: readonly string[], rows: ResultTable["rows"]): ResultTable => ({
+  columns: names.map((name) => ({ name, type: "string" })),
+  rows,
+  counters: NO_COUNTERS,
+});

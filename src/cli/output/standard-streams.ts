@@ -3,9 +3,10 @@
  * so files and pipes are written directly. Only terminals use Node's streams.
  */
 
-import { fstatSync, statSync, writeSync } from "node:fs";
+import { fstatSync, statSync } from "node:fs";
 import { devNull } from "node:os";
 import { EXIT } from "../../client/exit-codes.js";
+import { writeFully } from "../../runtime/write-fully.js";
 
 /** A standard stream, or a substitute in tests. */
 export interface OutputStream {
@@ -21,10 +22,6 @@ export interface OutputStream {
 
 type OnError = (error: NodeJS.ErrnoException) => void;
 
-/** Delay before retrying a write to a full non-blocking pipe. */
-const FULL_PIPE_MS = 1;
-const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-
 /** A file or a pipe. */
 export class DescriptorOutput implements OutputStream {
   readonly isTTY = false;
@@ -37,20 +34,9 @@ export class DescriptorOutput implements OutputStream {
   }
 
   write(text: string | Uint8Array, onWritten?: () => void): void {
-    const bytes = typeof text === "string" ? Buffer.from(text) : text;
-    for (let at = 0; at < bytes.length; ) {
-      try {
-        at += writeSync(this.#descriptor, bytes, at);
-      } catch (error) {
-        const failure = error as NodeJS.ErrnoException;
-        if (failure.code !== "EAGAIN") {
-          this.#onError(failure);
-          return;
-        }
-        Atomics.wait(pause, 0, 0, FULL_PIPE_MS);
-      }
-    }
-    onWritten?.();
+    const failure = writeFully(this.#descriptor, typeof text === "string" ? Buffer.from(text) : text);
+    if (failure === undefined) onWritten?.();
+    else this.#onError(failure);
   }
 }
 

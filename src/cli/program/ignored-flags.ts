@@ -3,7 +3,7 @@
  * note. A new flag should be refused instead, with `Option.conflicts`.
  */
 
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, usageError } from "../../client/exit-codes.js";
 import { overwrittenFlags, overwrittenNote, type WrittenFlags } from "./written-flags.js";
 
 /** `flags` have no effect if all of `with` are given, and none of `without`. A value may follow a flag and a space. */
@@ -66,7 +66,7 @@ export function ignoredFlagNotes(command: string, written: WrittenFlags): readon
   const refused = overwritten.find((flag) => ONLY_ONCE[command]?.includes(flag));
   if (refused !== undefined) {
     const advice = refused === "--where" ? "join the conditions with AND" : "pass it once";
-    throw new CommandError(EXIT.usage, `${refused} takes one value, but is given several; ${advice}`);
+    throw usageError(`${refused} takes one value, but is given several; ${advice}`);
   }
   const given = [...written].flatMap(([flag, { values }]) => [flag, `${flag} ${values.at(-1)}`]);
   const isGiven = (flag: string): boolean => given.includes(flag);

@@ -1,7 +1,7 @@
 /** `logmr report --live`: rebuilds the report whenever its logs change, until the process is stopped. */
 
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { usageError } from "../../client/exit-codes.js";
 import type { ProxiedRequests } from "../../client/proxied-requests.js";
 import type { QueryClient } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
@@ -20,10 +20,7 @@ export async function followReport(client: QueryClient, settings: ReportSettings
   const screen = standardOutput();
   await client.poll();
   if (o === undefined && (screen.isTTY !== true || form !== "terminal")) {
-    throw new CommandError(
-      EXIT.usage,
-      "--live needs a terminal and the terminal format, or a file to rewrite: pass -o",
-    );
+    throw usageError("--live needs a terminal and the terminal format, or a file to rewrite: pass -o");
   }
   let [nowMs, text] = [0, ""];
   const poll = async (): Promise<string> => {

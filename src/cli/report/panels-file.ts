@@ -5,7 +5,7 @@ import type { Node } from "yaml";
 import { messageOf } from "../../base/message-of.js";
 import { nameList } from "../../base/name-list.js";
 import { YamlFile } from "../../base/yaml-file.js";
-import { CommandError, EXIT, exitCodeOf } from "../../client/exit-codes.js";
+import { CommandError, EXIT, exitCodeOf, usageError } from "../../client/exit-codes.js";
 import type { PanelQuery } from "../../report/build-report.js";
 import { CUSTOM_CHARTS, isChart } from "../../report/custom-panels.js";
 
@@ -17,7 +17,7 @@ export function readPanelsFile(path: string): readonly PanelQuery[] {
   try {
     content = readFileSync(path, "utf8");
   } catch (error) {
-    throw new CommandError(EXIT.usage, `cannot read the --panels file: ${messageOf(error)}`, error);
+    throw usageError(`cannot read the --panels file: ${messageOf(error)}`, error);
   }
   return parsePanels(path, content);
 }

@@ -1,7 +1,7 @@
 /** The output formats of a report, by their `--output` name and file extension. */
 
 import { safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, usageError } from "../../client/exit-codes.js";
 import { formatRows, markdownText } from "../../engine/front/output.js";
 import type { Cube } from "../../report/cube/cube.js";
 import { formatCount } from "../../report/figures.js";
@@ -54,7 +54,7 @@ export function reportFormatOfFile(path: string): ReportFormat | undefined {
   const extension = /\.([a-z]+)$/i.exec(path)?.[1]?.toLowerCase() ?? "";
   if (UNSUPPORTED_EXTENSIONS.has(extension)) {
     const others = "use .html, .json, .csv or .md, or choose a format with --output";
-    throw new CommandError(EXIT.usage, `a report cannot be written as .${extension}; ${others}`);
+    throw usageError(`a report cannot be written as .${extension}; ${others}`);
   }
   return FORM_BY_EXTENSION.get(extension);
 }

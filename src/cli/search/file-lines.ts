@@ -1,13 +1,12 @@
 /** Formats the names of the files with matches, for `-l`. */
 
 import { safeJson, safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { CommandError, usageError } from "../../client/exit-codes.js";
 import type { MatchingFile } from "../../client/search/matching-files.js";
 
 /** Throws a {@link CommandError} for an output that has no form for names. */
 export function checkFileOutput(output: string | undefined): void {
-  if (output === "json" || output === "csv")
-    throw new CommandError(EXIT.usage, `-l cannot print ${output}; use --output ndjson`);
+  if (output === "json" || output === "csv") throw usageError(`-l cannot print ${output}; use --output ndjson`);
 }
 
 /** Returns a line with a newline: the name, after its node if it has one, or an object for `ndjson`. */

@@ -97,6 +97,12 @@ export class RecordPrinter {
     return `${isTTY ? safeJson(json) : json}\n`;
   }
 
+  /** Formats records with aligned origins. */
+  formatAll(records: readonly LogRecord[]): string {
+    if (this.options.output === "text") this.align(records);
+    return records.map((record) => this.format(record)).join("");
+  }
+
   /** Returns a line with `text` in a horizontal rule. */
   rule(text: string): string {
     const title = text === "" ? "" : ` ${safeText(text)} `;

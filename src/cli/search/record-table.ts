@@ -2,7 +2,7 @@
 
 import { displayWidth, safeDocument, safeText } from "../../base/safe-text.js";
 import { wrapWords } from "../../base/wrap-words.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { type CommandError, usageError } from "../../client/exit-codes.js";
 import { csvHeader, csvLine, jsonLabels, jsonObject } from "../../engine/front/display.js";
 import { type LogRecord, recordJson } from "../../engine/front/search.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
@@ -22,7 +22,7 @@ export interface OutputField {
 /** Parses the value of `--fields`. As in a search, backticks select a log's own field. Throws a {@link CommandError}. */
 export function parseFields(list: string): readonly OutputField[] {
   const written = (list.match(/(?:`[^`]*`|[^,])+/g) ?? []).map((name) => name.trim()).filter((name) => name !== "");
-  if (written.length === 0) throw new CommandError(EXIT.usage, "--fields needs names, such as time,status,message");
+  if (written.length === 0) throw usageError("--fields needs names, such as time,status,message");
   return [...new Set(written)].map((name) => ({
     name: name.replace(/^`(.+)`$/, "$1"),
     key: RECORD_KEYS.find((key) => key === name),
@@ -38,7 +38,7 @@ export function unknownFieldError(error: unknown, columns: readonly string[] = [
   const { column = "", suggestion } = queryErrorOf(error) ?? {};
   if (!columns.includes(column)) return undefined;
   const advice = suggestion === undefined ? "logmr detect lists the fields" : `did you mean "${suggestion}"?`;
-  return new CommandError(EXIT.usage, `"${column}" in --fields is not a field; ${advice}`, error);
+  return usageError(`"${column}" in --fields is not a field; ${advice}`, error);
 }
 
 /** Returns the output without `--output`. */

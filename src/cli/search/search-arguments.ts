@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { Command, Option, type ParseOptionsResult } from "commander";
 import { splitGlob } from "../../base/glob.js";
 import { shellWord } from "../../base/shell-word.js";
-import { MAX_LIMIT } from "../../client/search/search-request.js";
+import { MAX_CONTEXT, MAX_LIMIT } from "../../client/search/search-request.js";
 import {
   type GrepFlags,
   parseSearch,
@@ -20,7 +20,7 @@ import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
 import type { CustomFormatFlags } from "../options/formats-option.js";
 import { GROUP } from "../options/option-groups.js";
 import { hasDefaultCluster, inputsOrPipe } from "../options/piped-input.js";
-import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";
+import { addInputOptions, addQuietOptions, type QueryFlags } from "../options/query-options.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
@@ -139,11 +139,28 @@ export function addSearchOptions(command: Command, defaultLines: string, moreOut
     "--output <format>",
     `print as ${outputs.join(", ")} (default: text on a terminal, else raw)`,
   );
-  return addInputOptions(command)
+  addInputOptions(command)
     .optionsGroup(GROUP.output)
-    .addOption(output.argParser(outputOf(outputs)))
-    .option("--quiet", "suppress notes, progress and the summary")
-    .addOption(verboseOption());
+    .addOption(output.argParser(outputOf(outputs)));
+  return addQuietOptions(command, "notes, progress and the summary");
+}
+
+/** The flags of the commands that print records. */
+export interface RecordFlags extends Omit<SearchFlags, "output"> {
+  readonly fields?: string;
+  readonly all?: boolean;
+  readonly afterContext?: number;
+  readonly beforeContext?: number;
+  readonly context?: number;
+}
+
+/** Adds `-A`, `-B` and `-C`. */
+export function addContextOptions(command: Command): Command {
+  const count = wholeNumber(0, MAX_CONTEXT);
+  return command
+    .option("-A, --after-context <count>", "print this many records of the same file after each match", count)
+    .option("-B, --before-context <count>", "print this many records before each match", count)
+    .option("-C, --context <count>", "print this many records before and after each match", count);
 }
 
 export const fieldsOption = (): Option =>

@@ -1,10 +1,9 @@
 /** Requests the facts that `logmr doctor` judges. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { ProbeOutcome } from "../../generated/logmr/v1/cluster.js";
+import { ClusterService, ProbeOutcome } from "../../generated/logmr/v1/cluster.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
-import { requestHealth } from "../remote/health.js";
 import type { ListedCluster } from "../remote/node-client.js";
 import type { RoamingClient } from "../remote/roaming-client.js";
 import type { ClusterFacts } from "./diagnose.js";
@@ -54,10 +53,7 @@ async function currentFacts(client: RoamingClient, within?: readonly string[]): 
   });
   // Only a restricted node has no address.
   const restrictedSelf = members.find(({ id, grpc }) => id === self && grpc === "")?.id;
-  return {
-    ...(await requestHealth(client, within)),
-    members: members.map(confined),
-    joining: isJoining ? self : undefined,
-    restrictedSelf,
-  };
+  const request = { within: within && { entries: [...within] }, thisNodeOnly: false, probe: [] };
+  const health = await client.call(ClusterService.getHealth, request);
+  return { ...health, members: members.map(confined), joining: isJoining ? self : undefined, restrictedSelf };
 }

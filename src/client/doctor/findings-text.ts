@@ -1,6 +1,7 @@
 /** The wording that `logmr doctor` and the console share. */
 
 import { formatByteSize } from "../../base/byte-size.js";
+import { counted } from "../../base/counted.js";
 import { shortDuration } from "../../base/duration.js";
 import { nameList } from "../../base/name-list.js";
 import { DAY_MS } from "../../base/time-units.js";
@@ -17,8 +18,6 @@ export function sentenceOf(message: string): string {
   const [line = ""] = message.split("\n");
   return `Cause: ${line.length > MAX_REASON_LENGTH ? `${line.slice(0, MAX_REASON_LENGTH)}…` : line.replace(/\.?$/, ".")}`;
 }
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** For example, `1 error and 2 warnings. 2 of 3 nodes are healthy.` */
 export function verdictText({ problems, nodes }: Diagnosis): string {

@@ -1,5 +1,6 @@
 /** Distinguishes a member that is down from one that the network cuts off, by the probes of the other members. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { nameList } from "../../base/name-list.js";
 import { type NodeHealth, ProbeOutcome } from "../../generated/logmr/v1/cluster.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
@@ -18,8 +19,8 @@ export function networkProblems(
   const findings: Findings = new Map();
   for (const node of nodes) {
     for (const { id, outcome } of node.probes) {
-      const outcomes = findings.get(id) ?? new Map<ProbeOutcome, string[]>();
-      findings.set(id, outcomes.set(outcome, [...(outcomes.get(outcome) ?? []), names.get(node.id) ?? node.id]));
+      const outcomes = getOrCreate(findings, id, () => new Map());
+      getOrCreate(outcomes, outcome, () => []).push(names.get(node.id) ?? node.id);
     }
   }
   if (findings.size === 0) return new Map();

@@ -6,13 +6,8 @@ import type { PatternOptions, PatternResult } from "./types.js";
 
 /** Groups the messages of log files or a cluster by template. Rejects with a `LogmrError`, or with the signal's reason. */
 export async function patterns({ signal, ...options }: PatternOptions = {}): Promise<PatternResult> {
-  signal?.throwIfAborted();
   const child = new QueryProcess(signal);
-  try {
-    const reply = await child.send({ kind: "patterns", options });
-    assert(reply.kind === "patterns", "the reply to a request for patterns has them");
-    return reply.result;
-  } finally {
-    await child.end();
-  }
+  const reply = await child.send({ kind: "patterns", options }).finally(() => child.end());
+  assert(reply.kind === "patterns", "the reply to a request for patterns has them");
+  return reply.result;
 }

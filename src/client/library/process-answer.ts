@@ -43,7 +43,6 @@ export class ProcessAnswer implements Answer {
 
   async #start(): Promise<readonly Column[]> {
     const { signal, ...options } = this.#options;
-    signal?.throwIfAborted();
     this.#process = new QueryProcess(signal);
     const reply = await this.#process.send({ ...this.#statement, options });
     return reply.kind === "columns" ? reply.columns : [];

@@ -21,7 +21,9 @@ export class QueryProcess {
   /** Resolves the pending request. Using `Promise.race` with the exit would retain every reply until then. */
   #onReply: (reply: Reply | undefined) => void = () => undefined;
 
+  /** Throws the reason of a signal that is already aborted. */
   constructor(signal: AbortSignal | undefined) {
+    signal?.throwIfAborted();
     this.#signal = signal;
     const child = fork(builtFile("bin/answer.js"), { execArgv: [], serialization: "advanced" });
     this.#child = child;

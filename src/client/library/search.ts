@@ -20,7 +20,6 @@ export function search(text: string, { signal, ...options }: SearchOptions = {})
     async *[Symbol.asyncIterator](): AsyncGenerator<LogRecord, void, undefined> {
       if (isRead) throw new LogmrError("usage", EXIT.usage, "the records can be read only once; search again");
       isRead = true;
-      signal?.throwIfAborted();
       const child = new QueryProcess(signal);
       try {
         let reply = await child.send({ kind: "search", text, options });

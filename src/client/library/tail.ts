@@ -12,7 +12,6 @@ export async function* tail(
   text: string,
   { signal, onStart, ...options }: TailOptions = {},
 ): AsyncGenerator<LogRecord | TailGap, void, undefined> {
-  signal?.throwIfAborted();
   const child = new QueryProcess(signal);
   try {
     for (let reply = await child.send({ kind: "tail", text, options }); ; reply = await child.send("more")) {

@@ -13,13 +13,8 @@ export async function why<Untimed extends null = never>({
   signal,
   ...options
 }: WhyOptions = {}): Promise<WhyAnswer<Untimed>> {
-  signal?.throwIfAborted();
   const child = new QueryProcess(signal);
-  try {
-    const reply = await child.send({ kind: "why", options });
-    if (reply.kind !== "why-end") throw new LogmrError("internal", EXIT.internal, `unexpected reply: ${reply.kind}`);
-    return reply.answer as WhyAnswer<Untimed>;
-  } finally {
-    await child.end();
-  }
+  const reply = await child.send({ kind: "why", options }).finally(() => child.end());
+  if (reply.kind !== "why-end") throw new LogmrError("internal", EXIT.internal, `unexpected reply: ${reply.kind}`);
+  return reply.answer as WhyAnswer<Untimed>;
 }

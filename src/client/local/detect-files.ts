@@ -1,9 +1,6 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { isTablePath } from "../../base/rotated-names.js";
 import {
-  actorOrigins,
-  canonicalOrigins,
-  columnExamples,
   type FormatSample,
   formatByName,
   resolveFormat,
@@ -41,10 +38,7 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const sample = maskSample(readSample(input), mask && { ...mask, key: ownPseudonymKey(given) }, format);
     const reason = resolveFormat(given, { ...sample, isTable: isTablePath(input.path) }).reason();
     const { columns, canonical } = await withComputedExamples(
-      {
-        columns: columnExamples(format, sampleLines(sample)),
-        canonical: { ...canonicalOrigins(formatByName(format)), ...actorOrigins(formatByName(format)) },
-      },
+      sampleLines(sample),
       // Standard input cannot be read again for the examples.
       { name: input.path, format, requested: input.head === undefined ? given : undefined },
       (sql) => runLocalQuery({ ...query, sql, files: [input.path], inputs: [input] }),
@@ -77,8 +71,9 @@ async function readableInputs(
 
 function notesOf(input: InputFile, format: string, given: string | undefined): readonly Note[] {
   const { path: name, isEmpty, doubts, hasInvalidUtf8 } = input;
+  const request = { sql: FULLY_NOTED_SQL, ...definedOnly({ format: given }) };
   const state = {
-    request: { sql: FULLY_NOTED_SQL, ...definedOnly({ format: given }) },
+    request,
     formats: [format],
     filesByFrom: undefined,
     traitsOf: () => ({ name, isEmpty, doubts, hasUnlistedKeys: false }),

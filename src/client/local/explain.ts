@@ -1,6 +1,7 @@
 /** `--explain` for local files. */
 
 import { formatByteSize } from "../../base/byte-size.js";
+import { counted } from "../../base/counted.js";
 import { nodeId } from "../../base/ids.js";
 import { tablesOfQuery } from "../../engine/front/sql.js";
 import { scanShape } from "../../executor/local-pool.js";
@@ -8,7 +9,7 @@ import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
 import { selectAccessLogs } from "../../planner/access-logs.js";
 import { queriesOf } from "../../planner/columns/computed-fields.js";
-import { counted, type ExplainedStep, explanation } from "../../planner/explanation.js";
+import { type ExplainedStep, explanation } from "../../planner/explanation.js";
 import { LocalPlanner } from "../../planner/local/local-planner.js";
 import { inspectQuery } from "../../planner/local/query-inputs.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";

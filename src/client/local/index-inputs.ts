@@ -9,7 +9,7 @@ import { type IndexSizes, IndexStore, indexNameOf, isIndexable } from "../../sou
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { asInputError, InputError } from "../../sources/model/input-error.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT, usageError } from "../exit-codes.js";
 
 export interface IndexedInputs extends IndexSizes {
   readonly directory: string;
@@ -31,9 +31,9 @@ export async function indexInputs(
 ): Promise<IndexedInputs> {
   for (const pattern of patterns) {
     if (!(await isSource(pattern))) continue;
-    throw new CommandError(EXIT.usage, `"${pattern}" is not a local file; nodes index their sources in the background`);
+    throw usageError(`"${pattern}" is not a local file; nodes index their sources in the background`);
   }
-  if (patterns.includes(STDIN)) throw new CommandError(EXIT.usage, "standard input cannot be indexed; name the files");
+  if (patterns.includes(STDIN)) throw usageError("standard input cannot be indexed; name the files");
   const failures: Error[] = [];
   const onUnreadable = (error: unknown, path: string): void => void failures.push(asInputError(error, path));
   const inputs = await inspectInputs(patterns, { keepsDuplicates: true, findsDoubts: false, onUnreadable });

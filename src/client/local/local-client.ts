@@ -8,7 +8,7 @@ import { stateOfInputs } from "../../sources/local/inputs.js";
 import { refuseToFollowUrls } from "../../sources/model/input-error.js";
 import { isUrl } from "../../sources/model/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT, usageError } from "../exit-codes.js";
 import { withOwnPseudonymKey } from "../pseudonym-key.js";
 import type {
   ClientOptions,
@@ -82,7 +82,7 @@ export class LocalQueryClient implements QueryClient {
   async poll(): Promise<string> {
     const { inputs } = this.#options;
     if (inputs.includes(STDIN)) {
-      throw new CommandError(EXIT.usage, "--live rereads its input, so it cannot read standard input; name the files");
+      throw usageError("--live rereads its input, so it cannot read standard input; name the files");
     }
     refuseToFollowUrls(inputs);
     this.#followed ??= new (await import("./live-inputs.js")).LiveInputs(inputs);
@@ -93,7 +93,7 @@ export class LocalQueryClient implements QueryClient {
   async follow({ outputs, ...request }: FollowRequest, { onResponse }: FollowEvents): Promise<void> {
     const { inputs, format } = this.#options;
     if (inputs.length === 0) {
-      throw new CommandError(EXIT.usage, 'no input; name files, directories, globs, "-", or a source such as web:');
+      throw usageError('no input; name files, directories, globs, "-", or a source such as web:');
     }
     const { tailLocal } = await import("./local-tail.js");
     await tailLocal({ ...request, inputs: [...inputs], format: withOwnPseudonymKey(format) }, onResponse, outputs);

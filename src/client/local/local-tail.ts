@@ -14,7 +14,7 @@ import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { followFeed } from "../../tail/feed.js";
 import { followJournal } from "../../tail/journal-feed.js";
 import { followStream } from "../../tail/stdin-feed.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { usageError } from "../exit-codes.js";
 
 const LIST: FollowResponse = { part: { $case: "feeds", value: { feeds: [{ id: "", source: "" }] } } };
 
@@ -26,7 +26,7 @@ export async function tailLocal(
 ): Promise<void> {
   const { inputs } = query;
   if (inputs.includes(STDIN)) {
-    if (inputs.length > 1) throw new CommandError(EXIT.usage, "tail reads either standard input or files; omit one");
+    if (inputs.length > 1) throw usageError("tail reads either standard input or files; omit one");
     await onResponse(LIST);
     for await (const value of followStream(stdinStream(), query)) await onResponse({ part: { $case: "batch", value } });
     return;

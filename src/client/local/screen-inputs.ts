@@ -3,15 +3,15 @@
  * log. A search for text scans the files as plain lines first. A search with a start time leaves out the older archives.
  */
 
+import { TYPICAL_COMPRESSION_RATIO } from "../../base/compression-ratio.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { rotationOf } from "../../base/rotated-names.js";
 import { TEMPLATE_KEYS } from "../../engine/front/formats.js";
-import { TYPICAL_COMPRESSION_RATIO } from "../../executor/scanning.js";
 import type { Seek } from "../../job/request.js";
 import { type SeekableFile, seekOffsets } from "../../planner/seek-offsets.js";
 import { type InputFile, withFormat } from "../../sources/model/source.js";
 import { startOf } from "../../sources/sampling/seek-time.js";
-import { EXIT, exitCodeOf } from "../exit-codes.js";
+import { ignoreOperationalError } from "../exit-codes.js";
 import type { BufferedQuery, InputScreen, Snapshot } from "../query-client.js";
 
 /** With fewer files, a second query costs more than it saves. */
@@ -59,6 +59,7 @@ async function screenByText(
   query: BufferedQuery,
 ): Promise<ScreenedInputs> {
   const sql = `SELECT _file FROM records() WHERE ${condition} GROUP BY _file`;
+  // After a failure, the search itself meets the error, and reports it as usual.
   const result = isWorthScanning(inputs) ? await query({ sql }).catch(ignoreOperationalError) : undefined;
   if (result?.status.state !== "COMPLETED") return { inputs: inputs.map(withFormat) };
   const matching = new Set(Array.from(result.table.rows, ([path]) => path));
@@ -79,12 +80,6 @@ function hasHiddenText({ buffer, byteOffset, length }: Uint8Array): boolean {
   const keys = [...TEMPLATE_KEYS.keys(), "__REALTIME_TIMESTAMP"];
   const head = Buffer.from(buffer, byteOffset, length);
   return /^\s*<[?A-Za-z]/.test(head.toString("utf8", 0, 16)) || keys.some((key) => head.includes(`${key}"`));
-}
-
-/** The search itself then meets the error, and reports it as usual. */
-function ignoreOperationalError(error: unknown): undefined {
-  if (exitCodeOf(error) === EXIT.internal) throw error;
-  return undefined;
 }
 
 const textBytes = ({ size = 0, encoding }: InputFile): number =>

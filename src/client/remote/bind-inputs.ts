@@ -1,6 +1,6 @@
 import type { JobRequest } from "../../job/request.js";
 import { confinedInput, confinement } from "../../sources/model/confinement.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { usageError } from "../exit-codes.js";
 
 /** Expands `web:` to `web:**`. */
 export const sourceOfInput = (input: string): string => input.replace(/^[^:]+:$/, "$&**");
@@ -17,7 +17,7 @@ export async function bindInputs(sql: string, inputs: readonly string[]): Promis
   const bound = second === undefined ? bindSource(sql, sourceOfInput(first)) : sql;
   if (from === null) return bound === sql ? { sql, inputs } : { sql: bound };
   const problem = `the query reads FROM '${from}', but inputs are given too`;
-  throw new CommandError(EXIT.usage, `${problem}; use FROM logs, or omit the inputs`);
+  throw usageError(`${problem}; use FROM logs, or omit the inputs`);
 }
 
 /** Applies {@link confinedInput} to the sources that the queries name. */

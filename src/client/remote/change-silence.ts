@@ -1,7 +1,7 @@
 /** Sets or ends a silence, for the command and the HTTP API. */
 
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, usageError } from "../exit-codes.js";
 import { parseTime, zoneOfTime } from "../time-range.js";
 import { withNode } from "./connect.js";
 import { replicationNotes } from "./replication-notes.js";
@@ -37,7 +37,7 @@ function startOf(text: string, flag: string, zone: string | undefined): number {
   const nowMs = Date.now();
   const fromMs = parseTime(text, nowMs, flag, zoneOfTime(text, zone, {}));
   if (fromMs >= nowMs - MAX_PAST_MS) return fromMs;
-  throw new CommandError(EXIT.usage, `${flag} ${JSON.stringify(text)} is in the past; write a later date, or now+2h`);
+  throw usageError(`${flag} ${JSON.stringify(text)} is in the past; write a later date, or now+2h`);
 }
 
 /** `prefix` precedes option names in messages. Throws a {@link CommandError}, or the node's refusal. */
@@ -48,9 +48,9 @@ export async function changeSilence(
 ): Promise<ChangedSilence> {
   const isScoped = from !== undefined || Object.keys(labels).length > 0;
   if (isScoped && durationMs === 0)
-    throw new CommandError(EXIT.usage, `to end a silence that has labels or a start, pass only its ${prefix}id`);
+    throw usageError(`to end a silence that has labels or a start, pass only its ${prefix}id`);
   if (id !== undefined && durationMs > 0)
-    throw new CommandError(EXIT.usage, `${prefix}id selects a silence to end; add ${prefix ? "--end" : "minutes: 0"}`);
+    throw usageError(`${prefix}id selects a silence to end; add ${prefix ? "--end" : "minutes: 0"}`);
   const fromMs = from === undefined ? undefined : startOf(from, `${prefix}from`, zone);
   const isCut = (comment?.length ?? 0) > MAX_COMMENT_CHARACTERS;
   const cut = isCut ? [`${prefix}comment is cut to ${MAX_COMMENT_CHARACTERS} characters`] : [];

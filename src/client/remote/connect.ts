@@ -2,7 +2,7 @@
 
 import { isHostPort } from "../../base/host-port.js";
 import { isSocketAddress } from "../../transport/grpc/node-address.js";
-import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
+import { CommandError, EXIT, exitCodeOf, usageError } from "../exit-codes.js";
 import { defaultNode } from "./default-node.js";
 import { noNodeRespondsError } from "./find-node.js";
 import { SignedAccess } from "./node-access.js";
@@ -41,15 +41,14 @@ export const unreachableNote = (source: string): string =>
 async function connect(node: string | undefined): Promise<RoamingClient> {
   const addresses = (node ?? defaultNode() ?? "").split(",").flatMap((text) => text.trim() || []);
   if (addresses.length === 0) {
-    throw new CommandError(
-      EXIT.usage,
+    throw usageError(
       "no node was specified, and none runs on this machine as this user; pass --node HOST:PORT (its gRPC address) or set LOGMR_NODE",
     );
   }
   for (const address of addresses) {
     if (isHostPort(address) || isSocketAddress(address)) continue;
     const problem = `the node address ${JSON.stringify(address)} is not HOST:PORT`;
-    throw new CommandError(EXIT.usage, `${problem}; use its gRPC address, such as 10.0.0.5:7401`);
+    throw usageError(`${problem}; use its gRPC address, such as 10.0.0.5:7401`);
   }
   const access = new SignedAccess();
   const found = await access.find(addresses);

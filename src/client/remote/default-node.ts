@@ -11,7 +11,7 @@ import { enrollmentFile } from "../../credentials/secret-files.js";
 import { connectOptions, isSocketAddress, socketAddress } from "../../transport/grpc/node-address.js";
 import { adminSocket } from "../../transport/local/admin-socket.js";
 import { defaultDataDir } from "../../transport/local/default-data-dir.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT, usageError } from "../exit-codes.js";
 import { addressesOf, allSignedIn } from "./signed-in.js";
 
 /** The data directory of the systemd service in deploy/systemd. */
@@ -27,7 +27,7 @@ export function defaultNode(): string | undefined {
   if (signedIn === undefined && (named || hasOwnNode())) return localNode();
   if (another === undefined) return signedIn && addressesOf(signedIn).join(",");
   const clusters = allSignedIn().map(({ cluster, nodes }) => `${cluster} (${nodes.join(",")})`);
-  throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}; choose a cluster with --node`);
+  throw usageError(`you are signed in to ${nameList(clusters)}; choose a cluster with --node`);
 }
 
 /** The image names its data directory also in a container that runs only the client. It is the user's home directory too. */

@@ -3,15 +3,7 @@ import { lazy } from "../../base/lazy.js";
 import { compileLogGlob, exactGlobOf } from "../../base/log-glob.js";
 import { nameList } from "../../base/name-list.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
-import {
-  actorOrigins,
-  canonicalOrigins,
-  columnExamples,
-  formatByName,
-  PREFER_CANONICAL,
-  shortName,
-  splitZone,
-} from "../../engine/front/formats.js";
+import { PREFER_CANONICAL, shortName, splitZone } from "../../engine/front/formats.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
 import { withComputedExamples } from "../computed-examples.js";
@@ -56,14 +48,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
       const { table, status } = await query(`${FULLY_NOTED_SQL} LIMIT ${EXAMPLE_ROWS}${PREFER_CANONICAL}`);
       const sample = table.rows.map(([line]) => Buffer.from(String(line)));
       const format = copies[0]?.format ?? "plain";
-      const columns = await withComputedExamples(
-        {
-          columns: columnExamples(format, sample),
-          canonical: { ...canonicalOrigins(formatByName(format)), ...actorOrigins(formatByName(format)) },
-        },
-        { name: file, format, requested: options.format },
-        query,
-      );
+      const columns = await withComputedExamples(sample, { name: file, format, requested: options.format }, query);
       detected.push({
         file,
         format: [...new Set(copies.map(({ format }) => shortName(format)))].join(", "),

@@ -11,15 +11,14 @@ import { isTerminal } from "../../job/status.js";
 import { boundsOf } from "../../job/time-bounds.js";
 import { checkSources, confinedInput, confinement } from "../../sources/model/confinement.js";
 import { signalOf } from "../caller.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT, usageError } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
 import { bindInputs, confinedQueries } from "./bind-inputs.js";
 import { clusterFormat } from "./cluster-format.js";
 import { lookupsOf } from "./joined-files.js";
 import { NodeClientError, type ResultEvents, type ResultOfJob, type SubmittedJob } from "./node-client.js";
+import { watchForBlock, watchPreviews } from "./poll-job.js";
 import type { RoamingClient } from "./roaming-client.js";
-import { watchForBlock } from "./watch-for-block.js";
-import { watchPreviews } from "./watch-previews.js";
 
 export type JobQuery = QueryRequest & Pick<JobRequest, "title" | "continues" | "series">;
 
@@ -213,7 +212,7 @@ async function runOnce(
     if (result.status.sql === request.sql) return result;
     // Nodes that are partitioned from each other may each accept a request with the same key. Only one job survives.
     const problem = `the key ${JSON.stringify(clientKey)} was used concurrently for another query: ${result.status.sql}`;
-    throw new CommandError(EXIT.usage, `${problem}; use a different --id`);
+    throw usageError(`${problem}; use a different --id`);
   } finally {
     process.removeListener("SIGINT", onInterrupt);
     signal?.removeEventListener("abort", onAbort);

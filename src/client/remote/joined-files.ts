@@ -6,7 +6,7 @@ import { encodeResult } from "../../cluster/job/result-codec.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { isSource } from "../../sources/files/is-source.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { usageError } from "../exit-codes.js";
 
 const MIB = 2 ** 20;
 /** Nodes accept messages of up to 4 MiB. */
@@ -40,7 +40,7 @@ export async function lookupsOf(
   const bytes = lookups.reduce((sum, { table }) => sum + Buffer.byteLength(table), 0);
   if (bytes > MAX_LOOKUP_BYTES) {
     const problem = `the files that this query joins total ${formatByteSize(bytes)}, but a cluster accepts at most ${MAX_LOOKUP_BYTES / MIB} MiB`;
-    throw new CommandError(EXIT.usage, `${problem}; remove columns or rows from them, or put them in a source`);
+    throw usageError(`${problem}; remove columns or rows from them, or put them in a source`);
   }
   return lookups.length === 0 ? {} : { lookups };
 }

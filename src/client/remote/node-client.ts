@@ -1,6 +1,6 @@
 /** A promise-based client for the services of one node. */
 
-import { status as code, type ServiceError } from "@grpc/grpc-js";
+import { type ClientReadableStream, status as code, type ServiceError } from "@grpc/grpc-js";
 import type { Credential } from "../../credentials/certificates.js";
 import { ClusterService, type NodeUsage, type SourceFile } from "../../generated/logmr/v1/cluster.js";
 import { JobsClient, JobsService, type JobStatus as WireStatus } from "../../generated/logmr/v1/jobs.js";
@@ -199,11 +199,11 @@ export class NodeClient {
   }
 
   /** Runs a small query. `onSnapshot` is called first if the call opens its snapshot, even if the query then fails. */
-  query(
+  async query(
     { request, snapshot, ...terms }: SmallCall,
     { signal, onSnapshot, onStalled, onReceived }: SmallCallEvents = {},
   ): Promise<SmallAnswer> {
-    if (signal?.aborted) return Promise.reject(signal.reason);
+    signal?.throwIfAborted();
     const call = this.#jobs.query({
       ...terms,
       reportsStalls: onStalled && true,
@@ -214,29 +214,19 @@ export class NodeClient {
         state: Buffer.from(snapshot.state ?? []),
       },
     });
-    const cancel = (): void => call.cancel();
-    signal?.addEventListener("abort", cancel);
     const collected = new ResultCollector(onReceived);
     let answer: SmallAnswer = "opened";
-    return new Promise((resolve, reject) => {
-      readStream(
-        call,
-        ({ part }) => {
-          if (part?.$case === "opened") onSnapshot?.({ opened: openedFromWire(part.value) });
-          if (part?.$case === "state") onSnapshot?.({ state: part.value });
-          if (part?.$case === "stalled") onStalled?.(part.value.nodes);
-          if (part?.$case === "result") collected.push(part.value);
-          if (part?.$case === "needsJob") answer = part.value.isDeclined ? "declined" : "job";
-        },
-        (error) => {
-          signal?.removeEventListener("abort", cancel);
-          if (error === null) resolve(collected.result ?? answer);
-          else if (signal?.aborted) reject(signal.reason);
-          else if (errorInfoOf(error.metadata)?.reason === "FULL") reject(this.#error("busy", error.details, error));
-          else reject(this.#errorOf(error));
-        },
-      );
+    const error = await readUntilEnd(call, signal, ({ part }) => {
+      if (part?.$case === "opened") onSnapshot?.({ opened: openedFromWire(part.value) });
+      if (part?.$case === "state") onSnapshot?.({ state: part.value });
+      if (part?.$case === "stalled") onStalled?.(part.value.nodes);
+      if (part?.$case === "result") collected.push(part.value);
+      if (part?.$case === "needsJob") answer = part.value.isDeclined ? "declined" : "job";
     });
+    if (error === null) return collected.result ?? answer;
+    throw errorInfoOf(error.metadata)?.reason === "FULL"
+      ? this.#error("busy", error.details, error)
+      : this.#errorOf(error);
   }
 
   async status(jobId: string): Promise<JobStatus> {
@@ -252,36 +242,22 @@ export class NodeClient {
   }
 
   /** Calls `onStatus` immediately and on every change. Resolves when the job ends. */
-  watch(jobId: string, onStatus: (status: JobStatus) => void): Promise<void> {
-    return new Promise((resolve, reject) => {
-      readStream(
-        this.#jobs.watchStatus({ jobId }),
-        (message) => onStatus(this.#statusOf(message.status)),
-        (error) => (error === null ? resolve() : reject(this.#errorOf(error))),
-      );
-    });
+  async watch(jobId: string, onStatus: (status: JobStatus) => void): Promise<void> {
+    const call = this.#jobs.watchStatus({ jobId });
+    const error = await readUntilEnd(call, undefined, (message) => onStatus(this.#statusOf(message.status)));
+    if (error !== null) throw this.#errorOf(error);
   }
 
   /** Waits for a running job, or with `preview` returns its partial result immediately. */
-  result(jobId: string, preview = false, { signal, onReceived }: ResultEvents = {}): Promise<ResultOfJob> {
-    if (signal?.aborted) return Promise.reject(signal.reason);
+  async result(jobId: string, preview = false, { signal, onReceived }: ResultEvents = {}): Promise<ResultOfJob> {
+    signal?.throwIfAborted();
     const collected = new ResultCollector(onReceived);
     const call = this.#jobs.getResult({ jobId, preview, also: true });
-    const cancel = (): void => call.cancel();
-    signal?.addEventListener("abort", cancel);
-    return new Promise((resolve, reject) => {
-      readStream(
-        call,
-        (message) => collected.push(message),
-        (error) => {
-          signal?.removeEventListener("abort", cancel);
-          const result = collected.result;
-          if (error !== null) reject(signal?.aborted ? signal.reason : this.#errorOf(error));
-          else if (result === undefined) reject(this.#error("internal", "the node sent a result without a header"));
-          else resolve(result);
-        },
-      );
-    });
+    const error = await readUntilEnd(call, signal, (message) => collected.push(message));
+    if (error !== null) throw this.#errorOf(error);
+    const { result } = collected;
+    if (result === undefined) throw this.#error("internal", "the node sent a result without a header");
+    return result;
   }
 
   /** Returns the node's ID and its view of the members. `all` includes retired members. */
@@ -379,4 +355,18 @@ export class NodeClient {
     }
     return this.#error("internal", `the node at ${this.address} failed: ${error.details}`, error);
   }
+}
+
+/** Resolves with the error of a stream, or null. `signal` cancels the call, which then rejects with the signal's reason. */
+async function readUntilEnd<Message>(
+  call: ClientReadableStream<Message>,
+  signal: AbortSignal | undefined,
+  onMessage: (message: Message) => void,
+): Promise<ServiceError | null> {
+  const cancel = (): void => call.cancel();
+  signal?.addEventListener("abort", cancel);
+  const error = await new Promise<ServiceError | null>((resolve) => readStream(call, onMessage, resolve));
+  signal?.removeEventListener("abort", cancel);
+  if (error !== null) signal?.throwIfAborted();
+  return error;
 }

@@ -126,13 +126,8 @@ export class RoamingClient {
 
   /** Counts or removes kept records. */
   forget(query: ForgetQuery): Promise<ForgetResponse> {
-    return this.call(ClusterService.forget, {
-      query,
-      thisNodeOnly: false,
-      standsInFor: [],
-      members: [],
-      selection: undefined,
-    });
+    const request = { query, thisNodeOnly: false, standsInFor: [], members: [], selection: undefined };
+    return this.call(ClusterService.forget, request);
   }
 
   /** Calls a method of any service. */

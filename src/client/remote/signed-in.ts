@@ -6,6 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { succeeds } from "../../base/or-else.js";
 import {
   type Credential,
   issuerNumberOf,
@@ -16,7 +17,7 @@ import {
 import { platform } from "../../runtime/platform.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { configDirectory } from "../config-directory.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { usageError } from "../exit-codes.js";
 import { actingPerson } from "./acting.js";
 
 export interface SignedIn extends Credential {
@@ -81,34 +82,24 @@ export function saveNodes({ cluster, certificate }: SignedIn, nodes: readonly st
 }
 
 /** Records that the cluster has a newer issuer, so that later commands stop trusting this one. */
-export function markSuperseded({ cluster, certificate }: SignedIn): void {
-  try {
-    const text = readFileSync(pathOf(cluster), "utf8");
-    if (text.includes(certificate)) replaceFile(pathOf(cluster), SUPERSEDED_LINE + text, 0o600);
-  } catch {
-    // The file is read-only. The current command still fails and tells the user to sign in again.
-  }
+export function markSuperseded(signedIn: SignedIn): void {
+  // If the file is read-only, the current command still fails and tells the user to sign in again.
+  editFile(signedIn, (text) => SUPERSEDED_LINE + text);
 }
 
 /** Whether credentials can be replaced. Those of a Kubernetes Secret cannot. */
-export function canSave(): boolean {
-  try {
-    accessSync(configDirectory(), constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const canSave = (): boolean => succeeds(() => accessSync(configDirectory(), constants.W_OK));
 
 /** Replaces a certificate, unless the user has signed in again in the meantime. Returns false if that fails. */
-export function saveCertificate({ cluster, certificate }: SignedIn, renewed: string): boolean {
-  try {
+export const saveCertificate = (signedIn: SignedIn, renewed: string): boolean =>
+  editFile(signedIn, (text) => text.replace(signedIn.certificate, renewed));
+
+/** Changes the file if it still has this certificate. Returns false if that fails. */
+function editFile({ cluster, certificate }: SignedIn, edit: (text: string) => string): boolean {
+  return succeeds(() => {
     const text = readFileSync(pathOf(cluster), "utf8");
-    if (text.includes(certificate)) replaceFile(pathOf(cluster), text.replace(certificate, renewed), 0o600);
-    return true;
-  } catch {
-    return false;
-  }
+    if (text.includes(certificate)) replaceFile(pathOf(cluster), edit(text), 0o600);
+  });
 }
 
 /**
@@ -139,7 +130,7 @@ export function signedInOf(credential: Credential): SignedIn {
 
 function read(path: string): SignedIn {
   const exposure = platform.exposureOf(path);
-  if (exposure !== undefined) throw new CommandError(EXIT.usage, `${path} ${exposure}`);
+  if (exposure !== undefined) throw usageError(`${path} ${exposure}`);
   const text = readFileSync(path, "utf8");
   const [key = "", certificate = "", issuer = ""] = text.match(PEM) ?? [];
   const valuesOf = (prefix: string): readonly string[] =>
@@ -152,6 +143,6 @@ function read(path: string): SignedIn {
   try {
     return { ...signedInOf({ key, certificate, issuer }), ...saved, isSuperseded: text.startsWith(SUPERSEDED_LINE) };
   } catch (cause) {
-    throw new CommandError(EXIT.usage, `${path} is damaged; delete it and sign in again with logmr login`, cause);
+    throw usageError(`${path} is damaged; delete it and sign in again with logmr login`, cause);
   }
 }

@@ -11,9 +11,10 @@ import enhancedResolve from "enhanced-resolve";
 import { transform } from "sucrase";
 import { formatByteSize } from "../../base/byte-size.js";
 import { messageOf } from "../../base/message-of.js";
+import { orElse, succeeds } from "../../base/or-else.js";
 import type { BundledModule, CodeBundle } from "../../engine/front/code.js";
 import { MAX_CODE_BYTES } from "../../job/request.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, usageError } from "../exit-codes.js";
 
 const TYPESCRIPT = [".ts", ".mts", ".cts"];
 export const JOB_EXTENSIONS: readonly string[] = [...TYPESCRIPT, ".js", ".mjs", ".cjs"];
@@ -52,7 +53,7 @@ export function bundleJob(path: string): string {
     bytes += Buffer.byteLength(JSON.stringify(modules.at(-1))) + 2;
     if (bytes > MAX_CODE_BYTES) {
       const problem = `${path} and its imports exceed ${formatByteSize(MAX_CODE_BYTES)} at ${name}`;
-      throw new CommandError(EXIT.usage, `${problem}; import single modules, such as "lodash/groupBy", or less data`);
+      throw usageError(`${problem}; import single modules, such as "lodash/groupBy", or less data`);
     }
   }
   return JSON.stringify(modules satisfies CodeBundle);
@@ -61,12 +62,8 @@ export function bundleJob(path: string): string {
 function resolve(importer: string, specifier: string): string | undefined {
   if (specifier === "logmr" || isBuiltin(specifier)) return undefined;
   for (const resolver of RESOLVERS) {
-    try {
-      const file = resolver(dirname(importer), specifier);
-      if (file !== false && EXTENSIONS.includes(extname(file))) return file;
-    } catch {
-      // The next resolver may find it.
-    }
+    const file = orElse(() => resolver(dirname(importer), specifier), false);
+    if (file !== false && EXTENSIONS.includes(extname(file))) return file;
   }
   return undefined;
 }
@@ -85,16 +82,9 @@ function commonJsOf(file: string, name: string): string {
   } catch (error) {
     const message = messageOf(error);
     const [, problem = message, line] = /^(.*) \((\d+):\d+\)$/s.exec(message) ?? [];
-    throw new CommandError(EXIT.usage, `${name}${line === undefined ? "" : `:${line}`}: ${problem}`, error);
+    throw usageError(`${name}${line === undefined ? "" : `:${line}`}: ${problem}`, error);
   }
 }
 
 /** Compiles the text without running it. */
-function isScript(text: string): boolean {
-  try {
-    compileFunction(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isScript = (text: string): boolean => succeeds(() => compileFunction(text));

@@ -6,7 +6,7 @@ import { CodeProcess } from "../../engine/front/code.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { withDefaultInputs } from "../default-inputs.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT, usageError } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest } from "../query-client.js";
 import { bundleJob, JOB_EXTENSIONS } from "./bundle-job.js";
@@ -37,7 +37,7 @@ export async function openJob(
 ): Promise<OpenedJob> {
   if (!JOB_EXTENSIONS.includes(extname(path))) {
     const problem = `the first argument must be a TypeScript or JavaScript job file, not "${path}"`;
-    throw new CommandError(EXIT.usage, `${problem}: logmr run job.ts access.log`);
+    throw usageError(`${problem}: logmr run job.ts access.log`);
   }
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
     throw new CommandError(EXIT.input, `cannot find the job file ${path}`);
@@ -61,7 +61,7 @@ function rowsQueryOf(bundle: string): string {
   try {
     return child.rowsQuery();
   } catch (error) {
-    throw error instanceof Error ? new CommandError(EXIT.usage, error.message, error) : error;
+    throw error instanceof Error ? usageError(error.message, error) : error;
   } finally {
     child.close();
   }

@@ -1,5 +1,6 @@
 /** Separates what a container wrote from what its runtime added, for display. */
 
+import { orElse } from "../../base/or-else.js";
 import type { LogRecord } from "../../engine/front/search.js";
 
 /** The time, the stream, and `P` for a partial line or `F` for a full one. Further tags may follow after colons. */
@@ -11,12 +12,8 @@ function innerLine(line: string): string | undefined {
   const [prefix, tag] = CRI_PREFIX.exec(line) ?? [];
   if (prefix !== undefined) return line.slice(prefix.length) + (tag === "F" ? "\n" : "");
   if (!line.startsWith(DOCKER_START)) return undefined;
-  try {
-    const { log, stream, time } = JSON.parse(line) as Readonly<Record<string, unknown>>;
-    return typeof log === "string" && stream !== undefined && time !== undefined ? log : undefined;
-  } catch {
-    return undefined;
-  }
+  const { log, stream, time } = orElse<Readonly<Record<string, unknown>>>(() => JSON.parse(line), {});
+  return typeof log === "string" && stream !== undefined && time !== undefined ? log : undefined;
 }
 
 /** Returns a record of a CRI or Docker log as the container wrote it, with split lines rejoined. Other records are unchanged. */

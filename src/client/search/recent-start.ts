@@ -1,7 +1,7 @@
 /** A journal must be copied before it is searched, so a search for its newest matches first finds out how far back they go. */
 
 import { DAY_MS, HOUR_MS } from "../../base/time-units.js";
-import { EXIT, exitCodeOf } from "../exit-codes.js";
+import { ignoreOperationalError } from "../exit-codes.js";
 import type { SearchRequest } from "./search-request.js";
 
 const PERIODS_MS = [HOUR_MS, DAY_MS, 7 * DAY_MS, 30 * DAY_MS];
@@ -19,13 +19,10 @@ export async function withRecentStart(
   const endMs = typeof cursor?.time === "bigint" ? Math.floor(Number(cursor.time) / 1000) : untilMs;
   for (const periodMs of PERIODS_MS) {
     const recent = { ...request, sinceMs: endMs - periodMs };
-    try {
-      if (await hasOlder({ ...recent, before: 0, after: 0, isRawOnly: true, explainsRange: false })) return recent;
-    } catch (error) {
-      // The search itself reports what is wrong.
-      if (exitCodeOf(error) === EXIT.internal) throw error;
-      break;
-    }
+    const probe = { ...recent, before: 0, after: 0, isRawOnly: true, explainsRange: false };
+    const isEnough = await hasOlder(probe).catch(ignoreOperationalError);
+    // After a failure, the search itself reports what is wrong.
+    if (isEnough !== false) return isEnough ? recent : request;
   }
   return request;
 }

@@ -46,12 +46,8 @@ function withMessageFields(entry: readonly RecordField[], message: string): read
 
 function jsonFields(raw: string): readonly RecordField[] | undefined {
   if (!raw.startsWith("{")) return undefined;
-  try {
-    // Numbers are read as strings, so that long IDs keep all their digits.
-    return addFields([], JSON.parse(raw.replace(NEXT_NUMBER, '$1"$2"')), "", 1);
-  } catch {
-    return undefined;
-  }
+  // Numbers are read as strings, so that long IDs keep all their digits.
+  return orElse(() => addFields([], JSON.parse(raw.replace(NEXT_NUMBER, '$1"$2"')), "", 1), undefined);
 }
 
 /** Appends the members of an object at `depth` to `fields`, and returns those. `prefix` is the object's path with a final dot. */

@@ -2,6 +2,7 @@
 
 import { hasRange, type Match } from "../../analysis/search/matches.js";
 import { withPredicate } from "../../analysis/search/with-predicate.js";
+import { messageOf } from "../../base/message-of.js";
 import {
   checkSearch,
   fieldTestsOf,
@@ -16,7 +17,7 @@ import { seekTo } from "../../job/request.js";
 import { halfOfMemory } from "../../runtime/memory-size.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { withDefaultInputs } from "../default-inputs.js";
-import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
+import { CommandError, EXIT, ignoreOperationalError, refusalReasonOf, usageError } from "../exit-codes.js";
 import { seekNotes } from "../explain-result.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-client.js";
@@ -169,8 +170,9 @@ export async function withReachableLogs<Output>(
   } catch (error) {
     // A cluster refuses a job if no node with its files is left. For a search, that is an incomplete result too.
     const cause = error instanceof CommandError ? error.cause : undefined;
-    const areAllMissing = cause instanceof Error && "reason" in cause && cause.reason === "HOLDERS_MISSING";
-    throw areAllMissing ? new CommandError(EXIT.incomplete, cause.message, cause) : error;
+    throw refusalReasonOf(error) === "HOLDERS_MISSING"
+      ? new CommandError(EXIT.incomplete, messageOf(cause), cause)
+      : error;
   }
 }
 
@@ -202,7 +204,7 @@ async function openSearchClient(options: ClientOptions): ReturnType<typeof openC
 export function checkTimestamps(snapshot: Snapshot, range: TimeRange): void {
   if (hasRange(range) && snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
     const advice = "omit it, or define the timestamp with --format 're:(?<time>…)'";
-    throw new CommandError(EXIT.usage, `a time range needs timestamps, but these logs have none; ${advice}`);
+    throw usageError(`a time range needs timestamps, but these logs have none; ${advice}`);
   }
 }
 
@@ -263,11 +265,8 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     ...(count > 0 && !hasZoneNote ? await conversionNotes(snapshot, request.timeZone) : []),
     ...(await fieldNotes(scope, request.search, hasMatches)),
   ];
-  const advice = await advise().catch((error: unknown) => {
-    // The matches are complete, even if a file has since been rotated or a node has stopped.
-    if (exitCodeOf(error) === EXIT.internal) throw error;
-    return [];
-  });
+  // The matches are complete, even if a file has since been rotated or a node has stopped.
+  const advice = (await advise().catch(ignoreOperationalError)) ?? [];
   const skippedBytes = query.coverage.skippedBytes + (snapshot.skippedBytes ?? 0);
   const notes = [
     ...withoutNeedlessPlain(query.coverage.notes, request.search, snapshot, hasMatches),
@@ -275,11 +274,6 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     ...(explainsRange && request.seeks === true ? seekNotes(skippedBytes) : []),
   ];
   const read = { skippedBytes, ...(skippedBytes === 0 && snapshot.screened) };
-  return {
-    ...query.coverage,
-    ...read,
-    notes,
-    matches: count,
-    cursor: oldest === undefined ? null : cursorOf(named(oldest)),
-  };
+  const next = oldest === undefined ? null : cursorOf(named(oldest));
+  return { ...query.coverage, ...read, notes, matches: count, cursor: next };
 }

@@ -1,6 +1,7 @@
 /** Limits live records to what a person can follow, and counts the rest. */
 
 import { isErrorLevel } from "../../analysis/error-conditions.js";
+import { countedWithCommas } from "../../base/counted.js";
 import type { LogRecord } from "../../engine/front/search.js";
 
 /** A burst of this size, such as the lines of a node that has returned, is shown in full. */
@@ -30,13 +31,10 @@ export class RateLimit {
   /** Describes the records skipped since the previous call, if there are any. */
   takeNotice(): string | undefined {
     if (this.#skipped === 0) return undefined;
-    const errors = this.#errors === 0 ? "" : `, with ${counted(this.#errors, "error")}`;
-    const notice = `${counted(this.#skipped, "line")} skipped${errors}: too fast to show.`;
+    const errors = this.#errors === 0 ? "" : `, with ${countedWithCommas(this.#errors, "error")}`;
+    const notice = `${countedWithCommas(this.#skipped, "line")} skipped${errors}: too fast to show.`;
     this.#skipped = 0;
     this.#errors = 0;
     return notice;
   }
 }
-
-export const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;

@@ -162,13 +162,8 @@ export class Tail {
     try {
       const inputs = [...live, ...(await this.#inputsWithKeptLogs(live))];
       if (inputs.length === 0) return;
-      const { notes, status } = await searchLogs(
-        { ...this.#options, node: this.#node, inputs },
-        { ...request, explainsRange: false },
-        {
-          onRecords,
-        },
-      );
+      const options = { ...this.#options, node: this.#node, inputs };
+      const { notes, status } = await searchLogs(options, { ...request, explainsRange: false }, { onRecords });
       this.#options.observer?.onNotes?.(notes.filter(({ code }) => code !== "no-match"));
       this.#hasSearched = true;
       const { absentHolders = [] } = status;

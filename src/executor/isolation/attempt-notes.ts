@@ -5,6 +5,7 @@
  */
 
 import { existsSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
+import { orElse } from "../../base/or-else.js";
 import { dataKey, decryptValue, encryptValue, VALUE_OVERHEAD_BYTES } from "../../runtime/encryption.js";
 import type { Piece } from "./piece.js";
 
@@ -58,13 +59,9 @@ function readSlots(bytes: Buffer): readonly Piece[] {
 
 /** Returns undefined for a torn write. */
 function parsePiece(text: string): Piece | undefined {
-  try {
-    const { id, file, start, end } = JSON.parse(text) as Partial<Record<keyof Piece, unknown>>;
-    const isPiece = typeof id === "string" && typeof file === "string";
-    return isPiece ? { id, file, start: Number(start), end: Number(end) } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { id, file, start, end } = orElse<Partial<Piece> | null>(() => JSON.parse(text), null) ?? {};
+  const isPiece = typeof id === "string" && typeof file === "string";
+  return isPiece ? { id, file, start: Number(start), end: Number(end) } : undefined;
 }
 
 /** Writes one thread's notes, one per chunk. Write errors are ignored and the scan continues. */

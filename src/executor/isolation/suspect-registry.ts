@@ -9,6 +9,7 @@
 
 import { existsSync } from "node:fs";
 import { BoundedMap } from "../../base/bounded-map.js";
+import { orElse } from "../../base/or-else.js";
 import type { Log } from "../../ports/log.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
 import type { Piece } from "./piece.js";
@@ -108,16 +109,11 @@ export class SuspectRegistry {
   }
 
   #load(): void {
-    if (this.#file === undefined || !existsSync(this.#file.path)) return;
-    let entries: unknown;
-    try {
-      entries = JSON.parse(readPrivateText(this.#file.path));
-    } catch {
-      return;
-    }
+    const file = this.#file;
+    const entries = file && orElse<unknown>(() => JSON.parse(readPrivateText(file.path)), undefined);
     if (!Array.isArray(entries)) return;
     for (const entry of entries as Partial<Entry>[]) {
-      if (typeof entry?.id !== "string" || entry.version !== this.#file.version) continue;
+      if (typeof entry?.id !== "string" || entry.version !== file?.version) continue;
       this.#entries.set(entry.id, entry as Entry);
     }
   }

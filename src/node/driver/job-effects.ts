@@ -1,5 +1,6 @@
 /** Applies the job core's effects: planning, storage, replication and replies. */
 
+import { counted } from "../../base/counted.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { nameList } from "../../base/name-list.js";
 import type { Caller, JobEffect, PlanRefusal, SubmitOutcome } from "../../cluster/job/job-events.js";
@@ -20,7 +21,6 @@ import { forbiddenReading } from "../../job/job-sources.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { JobStatus } from "../../job/status.js";
 import { loadNotes, storeNotes } from "../../job/stored-notes.js";
-import { counted } from "../../planner/explanation.js";
 import type { JobCallback, SubmitRefusal, Submitted } from "../node-service.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";

@@ -21,7 +21,6 @@ import {
 import {
   type ColumnVariant,
   call,
-  columnNamesOf,
   connected,
   convertedValue,
   type FieldName,
@@ -33,7 +32,7 @@ import { literalOf } from "../../engine/front/time.js";
 import { type Expression, type GuessedType, ownTypeField } from "../../engine/plan.js";
 import { withPodColumns } from "../../sources/model/pod-columns.js";
 import { type CommonType, commonTypeOf, isAmbiguous, orderOf } from "./common-type.js";
-import { allComputedNames, queriesOf } from "./computed-fields.js";
+import { allComputedNames, namedColumnsOf, queriesOf } from "./computed-fields.js";
 import { misfitLookup, probeRows } from "./probe-results.js";
 import { isFileColumn, withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
@@ -113,7 +112,7 @@ export class VariedColumns {
     this.#formats = distinctFormats(state, from);
     this.#isSearch = isSearch(state);
     this.#convertsAmbiguous = convertsAmbiguous;
-    const names = queriesOf(state.request).flatMap(columnNamesOf);
+    const names = namedColumnsOf(state.request);
     this.#written = new Set(names);
     const isColumn = (name: string): boolean => this.#formats.some((format) => scannedColumnOf(format, name));
     // A query that names two columns that differ only in case means each exactly.

@@ -11,6 +11,7 @@ import {
 import { type AppliedFields, call, checkFieldSet, computedNamesOf, definitionQuery } from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
 import type { Expression, RecordKey } from "../../engine/plan.js";
+import { columnNamesOf } from "../../engine/sql/compile-query.js";
 import { filesOf, type QueryParameters, type QueryState } from "./query-state.js";
 
 type Files = Pick<QueryState, "formats" | "traitsOf" | "filesByFrom"> & {
@@ -63,16 +64,11 @@ export const keysOfOtherFiles = (files: Files, from: string | null): readonly Re
     .map(({ name }) => ({ name, type: "string", embedded: "text" }));
 
 /** Returns a request's queries, and one for each computed field, since those name columns too. Throws a QueryError. */
-export function queriesOf({
-  sql,
-  also = [],
-  format,
-}: Pick<QueryParameters, "sql" | "also" | "format">): readonly string[] {
-  return [
-    sql,
-    ...also,
-    ...fieldSetsOf(format)
-      .flatMap(checkFieldSet)
-      .map((field) => definitionQuery(field.sql)),
-  ];
+export function queriesOf(request: Pick<QueryParameters, "sql" | "also" | "format">): readonly string[] {
+  const fields = fieldSetsOf(request.format).flatMap(checkFieldSet);
+  return [request.sql, ...(request.also ?? []), ...fields.map((field) => definitionQuery(field.sql))];
 }
+
+/** Returns the names of the columns in {@link queriesOf}, as they are written. */
+export const namedColumnsOf = (request: Parameters<typeof queriesOf>[0]): readonly string[] =>
+  queriesOf(request).flatMap(columnNamesOf);

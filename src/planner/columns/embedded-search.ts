@@ -22,7 +22,14 @@ import type { Note } from "../../job/note.js";
 import { LABEL_PREFIX } from "../../job/pods.js";
 import { queriesOf } from "./computed-fields.js";
 import type { Lookup } from "./probe-results.js";
-import { distinctFormats, filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
+import {
+  distinctFormats,
+  filesOf,
+  formatsOf,
+  hasDeclaredColumns,
+  type QueryState,
+  replaceFormats,
+} from "./query-state.js";
 import { unitNotes } from "./unit-notes.js";
 
 const SAMPLED_VALUES = 50;
@@ -31,19 +38,17 @@ const isSearchable = (format: string): boolean => hasFreeText(formatByName(forma
 
 /** Whether the records of some files may have a field in their text that no search has found yet. */
 export const mayHaveEmbeddedFields = (state: QueryState, from: string | null): boolean =>
-  !hasDeclaredColumns(state.request) &&
-  [...new Set(Array.from(filesOf(state, from), (file) => state.formats[file] ?? "plain"))].some(isSearchable);
+  !hasDeclaredColumns(state.request) && formatsOf(state, from).some(isSearchable);
 
 export function mayBeEmbedded({ state, from, name }: Lookup): boolean {
   if (name === "" || isOptionalColumn(name) || name.startsWith(LABEL_PREFIX)) return false;
   // Every log has these, so the name belongs to a joined table.
   if (ADDED_FIELDS.some((field) => field.name === name.toLowerCase())) return false;
-  const isKnown = [...filesOf(state, from)].some((file) => hasKey(state.formats[file] ?? "plain", name));
+  const isKnown = formatsOf(state, from)
+    .flatMap(embeddedKeysOf)
+    .some((key) => key.name.toLowerCase() === name.toLowerCase());
   return !isKnown && mayHaveEmbeddedFields(state, from);
 }
-
-const hasKey = (format: string, name: string): boolean =>
-  embeddedKeysOf(format).some((key) => key.name.toLowerCase() === name.toLowerCase());
 
 /** Returns a pattern for a field without a value: `key=`, `key:`, `"key":null`, `<key/>`, `key=""` or `<Data Name="key"/>`. */
 function emptyFieldPattern(name: string): string {

@@ -5,14 +5,8 @@
 
 import { sqlName } from "../../base/sql-text.js";
 import { mayWiden } from "../../engine/front/formats.js";
-import {
-  columnNamesOf,
-  compileQuery,
-  type FieldName,
-  type QueryError,
-  TextComparisonError,
-} from "../../engine/front/sql.js";
-import { queriesOf } from "./computed-fields.js";
+import { compileQuery, type FieldName, type QueryError, TextComparisonError } from "../../engine/front/sql.js";
+import { namedColumnsOf } from "./computed-fields.js";
 import { probeId, probeRows } from "./probe-results.js";
 import { distinctFormats, hasDeclaredColumns, type QueryState } from "./query-state.js";
 import type { ColumnSearch } from "./unknown-columns.js";
@@ -25,11 +19,7 @@ export function emptyColumnSearch(
 ): ColumnSearch | undefined {
   const compared = error instanceof TextComparisonError ? error.field : undefined;
   if (hasDeclaredColumns(state.request) || (error.code !== "type-mismatch" && compared === undefined)) return undefined;
-  const named = new Set(
-    queriesOf(state.request)
-      .flatMap(columnNamesOf)
-      .map((name) => name.toLowerCase()),
-  );
+  const named = new Set(namedColumnsOf(state.request).map((name) => name.toLowerCase()));
   for (const from of state.filesByFrom?.keys() ?? [null]) {
     const fields = fieldsOf(from);
     const mayHaveText = (name: string): boolean =>

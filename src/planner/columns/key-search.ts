@@ -13,15 +13,13 @@ import {
 import { columnNamesOf, compileQuery } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import type { Lookup } from "./probe-results.js";
-import { filesOf, hasDeclaredColumns, hasSeveralLogs, replaceFormats } from "./query-state.js";
+import { filesOf, formatsOf, hasDeclaredColumns, hasSeveralLogs, replaceFormats } from "./query-state.js";
 
 /** Maximum number of characters of a key that the text search matches. */
 const MAX_SUFFIX_LENGTH = 32;
 
 const specsOf = ({ state, from }: Lookup): readonly NonNullable<ReturnType<typeof keyedSpecOf>>[] =>
-  [...new Set(Array.from(filesOf(state, from), (file) => state.formats[file] ?? "plain"))].flatMap(
-    (format) => keyedSpecOf(format) ?? [],
-  );
+  formatsOf(state, from).flatMap((format) => keyedSpecOf(format) ?? []);
 
 export function mayBeKey(lookup: Lookup): boolean {
   const { state, from, name } = lookup;

@@ -14,10 +14,10 @@ import {
   recordSpecOf,
   valueTypeOf,
 } from "../../engine/front/formats.js";
-import { columnNamesOf, FieldNames, fieldsOfMap } from "../../engine/front/sql.js";
+import { FieldNames, fieldsOfMap } from "../../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../../engine/plan.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
-import { queriesOf } from "./computed-fields.js";
+import { namedColumnsOf } from "./computed-fields.js";
 import { isPrefixed } from "./embedded-search.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
@@ -42,7 +42,7 @@ export function withRecordKeys(
   );
   const inferred = inferredTypes(formats);
   const foundInText = new Set(formats.flatMap(embeddedKeysOf).map(({ name }) => name));
-  const written = [...new Set(queriesOf(state.request).flatMap(columnNamesOf))].sort();
+  const written = [...new Set(namedColumnsOf(state.request))].sort();
   const recordKeys = names.flatMap((name): readonly RecordKey[] => {
     const field = fields.get(name);
     if (field === undefined && isPrefixed(name)) return [{ name, type: "codes", embedded: "anywhere" }];

@@ -3,19 +3,13 @@
  * is a standard one. If a query would treat numbers differently, as `max(field5)` does, a probe reads the first values.
  */
 
+import { partitionPoint } from "../../base/binary-search.js";
 import { sqlName } from "../../base/sql-text.js";
 import { areNumbers, COMMON_FIELDS, isInferred, isOptionalColumn, mayBeNumeric } from "../../engine/front/formats.js";
-import {
-  columnNamesOf,
-  compileQuery,
-  type FieldName,
-  QueryError,
-  queryFactsOf,
-  showsAllColumns,
-} from "../../engine/front/sql.js";
+import { compileQuery, type FieldName, QueryError, queryFactsOf, showsAllColumns } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
-import { queriesOf } from "./computed-fields.js";
+import { namedColumnsOf, queriesOf } from "./computed-fields.js";
 import { type Lookup, probeId, probeRows } from "./probe-results.js";
 import { distinctFormats, type QueryState } from "./query-state.js";
 import type { ColumnSearch } from "./unknown-columns.js";
@@ -46,7 +40,7 @@ const sortsStarByPosition = (sql: string): boolean => showsAllColumns(sql) && qu
 
 /** Returns the untyped columns of text formats that the query may use, and that no probe has read. */
 function unreadColumns(state: QueryState): readonly Lookup[] {
-  const names = queriesOf(state.request).flatMap(columnNamesOf);
+  const names = namedColumnsOf(state.request);
   const named = new Set(names.map((name) => name.toLowerCase()).filter(mayBeNumeric));
   const maySortByAny = queriesOf(state.request).some(sortsStarByPosition);
   if (named.size === 0 && !maySortByAny) return [];
@@ -80,13 +74,7 @@ function firstThatMatters(
   changesQuery: (assumed: readonly Lookup[]) => boolean,
 ): Lookup | undefined {
   if (!changesQuery(columns)) return undefined;
-  let [tooFew, enough] = [0, columns.length];
-  while (enough - tooFew > 1) {
-    const middle = (tooFew + enough) >> 1;
-    if (changesQuery(columns.slice(0, middle))) enough = middle;
-    else tooFew = middle;
-  }
-  return columns[enough - 1];
+  return columns[partitionPoint(columns.length - 1, (last) => !changesQuery(columns.slice(0, last + 1)))];
 }
 
 /** Returns the probe of a column that would change the query if it had numbers. */

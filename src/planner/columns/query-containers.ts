@@ -97,12 +97,8 @@ export function containerNotes(state: State): readonly Note[] {
     const container = isEmpty ? undefined : containerOf(pod);
     return container === undefined ? [] : { name, format, isUnknown: container.name === "" };
   });
-  const keys = names.filter((name) =>
-    isKeyIn(
-      logs.map(({ format }) => format),
-      name,
-    ),
-  );
+  const formats = logs.map(({ format }) => format);
+  const keys = names.filter((name) => isKeyIn(formats, name));
   const unknown = logs.flatMap(({ name, isUnknown }) => (isUnknown && keys.length < names.length ? name : []));
   return [
     ...(unknown.length === 0 ? [] : [noteOnUnknownContainers(unknown)]),

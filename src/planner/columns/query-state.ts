@@ -81,10 +81,31 @@ export interface QueryState {
 
 type Files = Pick<QueryState, "formats" | "filesByFrom" | "hasSeveralLogs">;
 
+type Clauses = Pick<Files, "filesByFrom"> & { readonly formats: readonly unknown[] };
+
 export const hasSeveralLogs = (files: Files): boolean => files.hasSeveralLogs === true || files.formats.length > 1;
 
+/** Returns the state of a query over one log, before any scan. */
+export function singleLogState(
+  request: QueryState["request"],
+  format: string,
+  traits: Omit<FileTraits, "isEmpty">,
+  nowMs: number,
+): QueryState {
+  const all = { ...traits, isEmpty: false };
+  return {
+    request,
+    nowMs,
+    formats: [format],
+    traitsOf: () => all,
+    filesByFrom: undefined,
+    lookups: new Map(),
+    results: new Map(),
+  };
+}
+
 /** Returns the indexes of the files that a FROM clause selects. */
-export const filesOf = ({ formats, filesByFrom }: Files, from: string | null): Iterable<number> =>
+export const filesOf = ({ formats, filesByFrom }: Clauses, from: string | null): Iterable<number> =>
   filesByFrom?.get(from ?? "") ?? formats.keys();
 
 /** Whether `--format` lists the columns and their types, as in `json:[["level","string"]]`. Those are never changed. */
@@ -98,7 +119,7 @@ export const formatsToScan = (formats: readonly string[], requested: string | un
     : formats;
 
 /** Returns the indexes of the files that a plan scans, in order. */
-export function scannedFiles(files: Files, plan: QueryPlan): readonly number[] {
+export function scannedFiles(files: Clauses, plan: QueryPlan): readonly number[] {
   const scanned = new Set(fromClausesOf(plan).flatMap((from) => [...filesOf(files, from)]));
   return [...scanned].sort((left, right) => left - right);
 }
@@ -166,6 +187,11 @@ export function mergeSelections<File>(
   const indexesOf = (selected: readonly File[]): readonly number[] =>
     selected.flatMap((file) => indexes.get(keyOf(file)) ?? []).sort((left, right) => left - right);
   return { files, filesByFrom: new Map(selections.map(({ from, files: selected }) => [from, indexesOf(selected)])) };
+}
+
+/** Like {@link distinctFormats}, but includes the formats of empty files. */
+export function formatsOf(state: Files, from: string | null): readonly string[] {
+  return [...new Set(Array.from(filesOf(state, from), (file) => state.formats[file] ?? "plain"))];
 }
 
 /** An empty file has no lines to detect a format from, so it contributes none. */

@@ -117,12 +117,8 @@ export function nextSearchOf(
 ): ColumnSearch | undefined {
   const { filesByFrom, lookups } = state;
   const named = logs.map(({ from }) => from ?? "");
-  if (filesByFrom !== undefined)
-    return searchIn(
-      state,
-      [...filesByFrom.keys()].filter((from) => named.includes(from)),
-      name,
-    );
+  const froms = filesByFrom && [...filesByFrom.keys()].filter((from) => named.includes(from));
+  if (froms !== undefined) return searchIn(state, froms, name);
   return named.some((from) => !lookups.has(from)) ? searchIn(state, [null], name) : undefined;
 }
 

@@ -1,5 +1,6 @@
 /** The notes that holders attach to their files, merged for display with a result. */
 
+import { groupsOf } from "../../base/group-by.js";
 import { nameList } from "../../base/name-list.js";
 import type { Member } from "../../cluster/member.js";
 import { limitSimilarNotes, type Note, noteOf } from "../../job/note.js";
@@ -13,21 +14,11 @@ interface Remark {
 
 /** Holders that report the same thing share one note: `web on web-1, web-2: "a.log.1.gz" was skipped: …`. */
 export function fileNotes(files: readonly Remark[]): readonly Note[] {
-  const holdersByNote = new Map<string, Set<string>>();
-  for (const {
-    source,
-    holders,
-    description: { note: text },
-  } of files) {
-    if (text === undefined) continue;
-    const key = `${source}\0${text}`;
-    const names = holdersByNote.get(key) ?? new Set<string>();
-    for (const { name } of holders) names.add(name);
-    holdersByNote.set(key, names);
-  }
-  const notes = [...holdersByNote].map(([key, names]) => {
-    const [source = "", note = ""] = key.split("\0");
-    return `${source} on ${nameList([...names].sort())}: ${note}`;
+  const remarks = files.filter(({ description }) => description.note !== undefined);
+  const notes = groupsOf(remarks, ({ source, description }) => `${source}\0${description.note}`).map((same) => {
+    const [{ source, description }] = same;
+    const names = new Set(same.flatMap(({ holders }) => holders.map(({ name }) => name)));
+    return `${source} on ${nameList([...names].sort())}: ${description.note}`;
   });
   return limitSimilarNotes(notes.sort().map((text) => noteOf("file-remark", text)));
 }

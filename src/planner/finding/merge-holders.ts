@@ -3,6 +3,7 @@
  * missing or a copy stale. The merge is a pure function, so every node plans the same list.
  */
 
+import { counted } from "../../base/counted.js";
 import { groupBy } from "../../base/group-by.js";
 import type { NodeId } from "../../base/ids.js";
 import { originalNamesOf } from "../../base/rotated-names.js";
@@ -49,8 +50,10 @@ export function mergeHolders(source: string, answers: readonly HolderAnswer[]): 
   const notes = answers.flatMap(({ name, files: own }) => {
     const missing = byPath.size - own.length;
     if (missing === 0) return [];
-    const amount = missing === 1 ? "1 file" : `${missing} files`;
-    return noteOf("source-differs", `${name} lacks ${amount} of "${source}" that others have: is it mounted?`);
+    return noteOf(
+      "source-differs",
+      `${name} lacks ${counted(missing, "file")} of "${source}" that others have: is it mounted?`,
+    );
   });
   return {
     files: [

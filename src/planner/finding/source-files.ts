@@ -4,6 +4,7 @@
  */
 
 import { compare } from "../../base/compare.js";
+import { counted } from "../../base/counted.js";
 import { preferExactMatch } from "../../base/glob.js";
 import type { NodeId } from "../../base/ids.js";
 import { nameOfKeeper } from "../../base/ids.js";
@@ -356,9 +357,8 @@ export class SourceFinder {
     const before = this.#listings.filesOf(part, glob)?.length ?? 0;
     if (before === 0) return [];
     const isAll = this.#listings.filesOf(part, "**")?.length === before;
-    const amount = before === 1 ? "1 file" : `${before} files`;
     const where = `"${part.source}" on ${nameList(holders.map(({ name }) => name))}`;
-    const text = `${where} ${isAll ? "is empty" : `has nothing that matches "${glob}"`} and had ${amount}`;
+    const text = `${where} ${isAll ? "is empty" : `has nothing that matches "${glob}"`} and had ${counted(before, "file")}`;
     return [noteOf("source-empty", text)];
   }
 

@@ -3,6 +3,7 @@
  * do not depend on any index. Their holders then search their indexes for the needles of the plan.
  */
 
+import { gather } from "../../base/gather.js";
 import { groupsOf } from "../../base/group-by.js";
 import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import type { Member, View } from "../../cluster/member.js";
@@ -95,11 +96,7 @@ export function ruleOutFiles(
 ): void {
   const { files, questions } = job;
   const answers = new Map<string, Partial<NarrowedFile>>();
-  // The extra count keeps `done` from running before all requests have been sent.
-  let pending = 1;
-  const settle = (): void => {
-    pending -= 1;
-    if (pending > 0) return;
+  const finish = (): void => {
     const ruledOut = files.flatMap((file, position): IndexedFiles["ruledOut"] => {
       const { ruledOutBytes, rest, sizes = { scanSize: 0, seekOffset: 0 } } = answers.get(answerKey(file)) ?? {};
       if (ruledOutBytes === undefined) return [];
@@ -109,23 +106,18 @@ export function ruleOutFiles(
     for (const [, bytes] of ruledOut) countSkipped("substring-index", bytes);
     done(ruledOut);
   };
-  for (const group of groupsOf(
-    files.filter((file) => maySkip("substring-index") && isCandidate(job, file)),
-    (file, at) => (isFile(file) ? holderOf(file) : String(at)),
-  )) {
-    const [first] = group;
-
-    const own = questions.filter(({ source }) => source === first.source);
-    for (const request of requestsFor(group, own, needles)) {
-      pending += 1;
-      ask(first, request, (found) => {
-        for (const file of found.files) answers.set(archiveKey(first, file), file);
-        for (const file of found.narrowed ?? []) answers.set(keptKey(first, file.generation), file);
-        settle();
-      });
-    }
-  }
-  settle();
+  const candidates = files.filter((file) => maySkip("substring-index") && isCandidate(job, file));
+  const requests = groupsOf(candidates, (file, at) => (isFile(file) ? holderOf(file) : String(at))).flatMap((group) => {
+    const own = questions.filter(({ source }) => source === group[0].source);
+    return requestsFor(group, own, needles).map((request) => ({ first: group[0], request }));
+  });
+  const send = ({ first, request }: (typeof requests)[number], settle: (found: Listing) => void): void =>
+    ask(first, request, (found) => {
+      for (const file of found.files) answers.set(archiveKey(first, file), file);
+      for (const file of found.narrowed ?? []) answers.set(keptKey(first, file.generation), file);
+      settle(found);
+    });
+  gather(requests, send, finish);
 }
 
 /** The files have one holder. Its compressed files are listed again, and its kept files are named. */

@@ -3,6 +3,7 @@
  * into chunks. Nothing outlives the process, so the files need no digests.
  */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
@@ -148,23 +149,13 @@ export class LocalPlanner implements Planner {
   }
 
   /** Like {@link compile}, but also says whether the scan is a key search. */
-  stageOf({
-    sql,
-    sinceMs,
-    untilMs,
-    timeZone,
-    code,
-    returnsUtc,
-    rangeLacksZone,
-    countsNearMisses,
-  }: LocalRequest): Stage {
+  stageOf(given: LocalRequest): Stage {
     if (this.#stage !== undefined) return this.#stage;
+    const { sql, sinceMs, untilMs, timeZone, code, returnsUtc, rangeLacksZone, countsNearMisses } = given;
     const request = {
       ...this.#state.request,
       sql,
-      ...(sinceMs !== undefined && { sinceMs }),
-      ...(untilMs !== undefined && { untilMs }),
-      ...(timeZone !== undefined && { timeZone }),
+      ...definedOnly({ sinceMs, untilMs, timeZone }),
       ...(returnsUtc === true && ({ returnsUtc } as const)),
       ...(rangeLacksZone === true && ({ rangeLacksZone } as const)),
       ...(countsNearMisses === true && ({ countsNearMisses } as const)),

@@ -1,5 +1,6 @@
 /** Resolves the inputs of a local query: its arguments, or the files that its FROM clauses name. */
 
+import { TYPICAL_COMPRESSION_RATIO } from "../../base/compression-ratio.js";
 import { sourcesOfQuery, tablesOfQuery, tokenize } from "../../engine/front/sql.js";
 import { onlyMasks } from "../../job/masks.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
@@ -26,8 +27,6 @@ interface Selection {
 
 /** A joined table of up to this much text is read whole, before the query. */
 const MAX_TABLE_BYTES = 8 * 2 ** 20;
-/** Approximate ratio of decompressed to compressed size. */
-const COMPRESSION_RATIO = 10;
 
 export interface QueryInputs {
   readonly inputs: readonly InputFile[];
@@ -100,7 +99,10 @@ async function inspectJoined(query: LocalQuery, options: InspectionOptions) {
       format: onlyMasks(options.format),
       extent,
     });
-    const bytes = files.reduce((sum, { size = 0, encoding }) => sum + size * (encoding ? COMPRESSION_RATIO : 1), 0);
+    const bytes = files.reduce(
+      (sum, { size = 0, encoding }) => sum + size * (encoding ? TYPICAL_COMPRESSION_RATIO : 1),
+      0,
+    );
     const formats = [...new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)))];
     // Only an input gets notes, and keeps bytes that are not UTF-8.
     const needsNote =
