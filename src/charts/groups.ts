@@ -1,5 +1,6 @@
 /** Splits the rows of a result by their labels, and names and colors the groups. */
 
+import { groupBy } from "../base/group-by.js";
 import { sqlString, sqlTime } from "../base/sql-text.js";
 import { fieldTerm } from "../engine/front/search.js";
 import {
@@ -23,15 +24,9 @@ export interface Group {
 
 /** Returns the groups by a key that is the same in the result for another time range. */
 export function groupsOf({ labels }: ChartShape, rows: readonly Row[]): ReadonlyMap<string, Group> {
-  const groups = new Map<string, Group>();
-  for (const row of rows) {
-    const cells = labels.map(({ index }) => row[index] ?? null);
-    const key = JSON.stringify(cells);
-    const group = groups.get(key) ?? { labels: cells, rows: [] };
-    group.rows.push(row);
-    groups.set(key, group);
-  }
-  return groups;
+  const cellsOf = (row: Row): Row => labels.map(({ index }) => row[index] ?? null);
+  const groups = groupBy(rows, (row) => JSON.stringify(cellsOf(row)));
+  return new Map(Array.from(groups, ([key, own]) => [key, { labels: cellsOf(own[0]), rows: own }]));
 }
 
 /** NULL and non-finite values cannot be drawn. */

@@ -6,13 +6,8 @@ import type { RowSource } from "./chart-model.js";
 import { meaningOfColumn, operandsOf } from "./column-meaning.js";
 import type { Expression } from "./condition-search.js";
 
-interface Range {
-  readonly start: number;
-  readonly end: number;
-}
-
 /** A line comment would hide whatever is appended. */
-export function sqlOf(sql: string, { start, end }: Range): string {
+export function sqlOf(sql: string, { start, end }: Pick<Expression, "start" | "end">): string {
   const text = sql.slice(start, end).trim();
   return text.includes("--") ? `${text}\n` : text;
 }

@@ -2,6 +2,7 @@
 
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../base/time-units.js";
 import { type BucketWidth, MAX_CHART_ROWS, type Span, type TimeChart, type TimeColumn } from "./chart-model.js";
+import { STEPS_MS } from "./time-step.js";
 
 const MONTH_MS = 30 * DAY_MS;
 
@@ -90,11 +91,7 @@ export function lastComplete(intervals: TimeChart["intervals"]): number {
   return index < 0 ? intervals.length - 1 : index;
 }
 
-const TICK_STEPS_MS = [
-  ...[1, 2, 5, 10, 15, 30].flatMap((count) => [count * 1000, count * MINUTE_MS]),
-  ...[1, 2, 3, 6, 12].map((hours) => hours * HOUR_MS),
-  ...[1, 2, 7, 14].map((days) => days * DAY_MS),
-].sort((left, right) => left - right);
+const TICK_STEPS_MS = [...STEPS_MS, ...[1, 2, 7, 14].map((days) => days * DAY_MS)];
 
 /** Returns at most about `count` round times within a span. `offsetMs` gives the offset of the time zone at a time. */
 export function timeTicks(

@@ -2,6 +2,11 @@
 
 import type { LazyCommand } from "./program/client-program.js";
 
+/** The traits of the commands that read files or a cluster's sources. */
+const READS_LOGS = { readsFormats: true, usesNode: true };
+/** The traits of the commands that show or change a whole cluster. */
+const COVERS_CLUSTER = { usesNode: true, coversCluster: true };
+
 export const COMMANDS: readonly LazyCommand[] = [
   {
     name: "search",
@@ -12,8 +17,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr search 'status:>=500 -healthz' access.log --since 1h",
       `logmr search '"connection refused" level:error' web: app: -C 3`,
     ],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/search.js")).searchCommand(),
   },
   {
@@ -26,8 +30,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       `zcat access.log.gz | logmr query "SELECT count(*) WHERE status >= 500" -`,
       `logmr query "SELECT status, count(*) GROUP BY status" web:access.log --node localhost:7401`,
     ],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/query.js")).queryCommand(),
   },
   {
@@ -35,8 +38,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "[TEXT] [INPUT...]",
     description: "print matching lines as they are written, on one machine or many",
     examples: ["logmr tail access.log", "logmr tail 'level:error' /var/log/shop", "logmr tail -n 0 timeout web: app:"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/tail.js")).tailCommand(),
   },
   {
@@ -48,8 +50,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr patterns web: app: --since 1h",
       "logmr patterns level:error app.log --output json",
     ],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/patterns.js")).patternsCommand(),
   },
   {
@@ -57,8 +58,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "[TEXT] [INPUT...]",
     description: "find when errors or other matches began to rise, and what they have in common",
     examples: ["logmr why /var/log/app", "logmr why 'status:>=500' web: --since 6h", "logmr why --slow access.log"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/why.js")).whyCommand(),
   },
   {
@@ -70,8 +70,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr report /var/log/nginx --since 24h -o report.html",
       "logmr report web: --check",
     ],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/report.js")).reportCommand(),
   },
   {
@@ -79,8 +78,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "[INPUT...]",
     description: "open the web console for log files or a cluster, and serve its HTTP API",
     examples: ["logmr ui /var/log", "logmr ui --node localhost:7401", "logmr ui web: --token-file console.token"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/ui.js")).uiCommand(),
   },
   {
@@ -95,8 +93,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "[INPUT...]",
     description: "let an AI assistant investigate logs, through the Model Context Protocol",
     examples: ["logmr mcp /var/log", "logmr mcp web: app: --node localhost:7401"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/mcp.js")).mcpCommand(),
   },
   {
@@ -104,8 +101,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "JOB [INPUT...]",
     description: "run your own map and reduce functions, written in TypeScript",
     examples: ["logmr run words.ts app.log", "logmr run folders.ts web:access.log --node localhost:7401 --output json"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/run.js")).runCommand(),
   },
   {
@@ -113,8 +109,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "[INPUT...]",
     description: "list the files that have secrets or personal data, without printing any",
     examples: ["logmr secrets /var/log", "logmr secrets web: app: --since 1d --output json"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/secrets.js")).secretsCommand(),
   },
   {
@@ -129,8 +124,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "[INPUT...]",
     description: "show the format and columns of each log file",
     examples: ["logmr detect /var/log/nginx/*.log"],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/detect.js")).detectCommand(),
   },
   {
@@ -149,8 +143,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       `logmr submit "SELECT url, count(*) FROM 'web:*.log' GROUP BY url" --node localhost:7401`,
       `logmr submit "SELECT count(*) FROM 'web:*.log'" --node localhost:7401 --id nightly-2024-01-31 --wait`,
     ],
-    readsFormats: true,
-    usesNode: true,
+    ...READS_LOGS,
     load: async () => (await import("./commands/submit.js")).submitCommand(),
   },
   {
@@ -161,8 +154,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr status --node localhost:7401",
       "logmr status 0123456789abcdef0123 --node localhost:7401 --follow",
     ],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/status.js")).statusCommand(),
   },
   {
@@ -178,8 +170,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "JOB",
     description: "cancel a job",
     examples: ["logmr cancel 0123456789abcdef0123 --node localhost:7401"],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/cancel.js")).cancelCommand(),
   },
   {
@@ -187,8 +178,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "",
     description: "list recent jobs",
     examples: ["logmr jobs --node localhost:7401"],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/jobs.js")).jobsCommand(),
   },
   {
@@ -204,8 +194,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "",
     description: "list the members of a cluster",
     examples: ["logmr members --node localhost:7401"],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/members.js")).membersCommand(),
   },
   {
@@ -213,8 +202,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "",
     description: "list a cluster's logs, with their sizes, times and nodes",
     examples: ["logmr sources --node localhost:7401"],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/sources.js")).sourcesCommand(),
   },
   {
@@ -227,8 +215,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr alerts list",
       "logmr alerts silence server-errors --for 2h",
     ],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/alerts.js")).alertsCommand(),
   },
   {
@@ -236,8 +223,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "COMMAND",
     description: "manage dashboards and saved views",
     examples: ["logmr dashboards apply shop-api.yaml", "logmr dashboards list", "logmr dashboards show shop-api"],
-    usesNode: true,
-    coversCluster: true,
+    ...COVERS_CLUSTER,
     load: async () => (await import("./commands/dashboards.js")).dashboardsCommand(),
   },
   {

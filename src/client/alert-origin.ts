@@ -4,9 +4,8 @@ import { type Evidence, incidentOfAlert, originOf } from "../analysis/rules/aler
 import type { RunRuleQuery } from "../analysis/rules/rule-query.js";
 import type { AlertRule } from "../job/alert-rule.js";
 import type { Breach } from "../job/alert-status.js";
-import { chosenMask } from "../job/default-mask.js";
-import { joinMasks, masksOf, withMasks } from "../job/masks.js";
-import { clusterQuery } from "./backtest-logs.js";
+import { withMasks } from "../job/masks.js";
+import { clusterQuery, maskOfRule } from "./backtest-logs.js";
 import type { ClientOptions } from "./query-client.js";
 
 /** `tickMs` is the tick at which the alert fired. Returns undefined if the origin is unknown. Throws what a query throws. */
@@ -16,9 +15,7 @@ export async function alertOrigin(
   alert: Breach,
   tickMs: number,
 ): Promise<Evidence["origin"]> {
-  const format = withMasks(options.format, {
-    requested: joinMasks(masksOf(options.format)?.requested, chosenMask(rule.mask)),
-  });
+  const format = withMasks(options.format, { requested: maskOfRule(options, rule) });
   const tolerant = { waitMs: 0, ...options, format, allowIncomplete: true };
   const run: RunRuleQuery = ({ inputs, ...request }) => clusterQuery(tolerant, inputs)(request);
   return originOf(await incidentOfAlert(rule, { alert, tickMs }, run));

@@ -42,17 +42,12 @@ export async function backtestLogs(
   const parts: LogsBacktest[] = [];
   const byRule = new Map<AlertRule | undefined, Backtest>();
   const maskOf = (rule: AlertRule): Mask => {
-    const format = withMasks(undefined, {
-      requested: joinMasks(masksOf(options.format)?.requested, chosenMask(rule.mask)),
-    });
+    const format = withMasks(undefined, { requested: maskOfRule(options, rule) });
     return masksOf(evaluationFormatOf({ ...rule, ...definedOnly({ format }) }))?.requested ?? "";
   };
   for (const [mask, group] of groupBy(rules, maskOf)) {
-    const part = await replayRules(
-      { ...options, format: withMasks(options.format, { requested: mask }) },
-      group,
-      range,
-    );
+    const format = withMasks(options.format, { requested: mask });
+    const part = await replayRules({ ...options, format }, group, range);
     parts.push(part);
     for (const [index, backtest] of part.backtests.entries()) byRule.set(group[index], backtest);
   }
@@ -62,6 +57,10 @@ export async function backtestLogs(
     unparsed: parts.find(({ unparsed }) => unparsed !== undefined)?.unparsed,
   };
 }
+
+/** Returns the union of the masks that the client and a rule request. */
+export const maskOfRule = ({ format }: ClientOptions, { mask }: AlertRule): Mask =>
+  joinMasks(masksOf(format)?.requested, chosenMask(mask));
 
 /** The rules share the mask in `options`. */
 async function replayRules(

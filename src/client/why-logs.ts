@@ -45,11 +45,8 @@ export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): 
   const { window, untilMs, sinceMs = window && window.fromMs - LOOK_BACK_MS } = request;
   const extent = extentOf({ sinceMs, untilMs });
   const healthy = request.baselineLogs && (await healthyLogsOf(request.baselineLogs, request));
-  const analyzed = await analyzeLogs(
-    { ...options, extent },
-    { ...request, title: "why" },
-    whyAnalysis(request, healthy),
-  );
+  const analysis = whyAnalysis(request, healthy);
+  const analyzed = await analyzeLogs({ ...options, extent }, { ...request, title: "why" }, analysis);
   const comparesLines = healthy !== undefined && (sinceMs ?? untilMs) === undefined;
   const handled = comparesLines ? [...HANDLED_NOTES, ...PLAIN_TEXT_NOTES] : HANDLED_NOTES;
   // Without a search, every value in its queries was copied from the masked logs.
@@ -90,8 +87,8 @@ export const whyJson = ({ value, status }: Analyzed<WhyResult<null>>): WhyResult
   ...missingLogsOf(status),
 });
 
-/** @public For `analyzeSnapshot`. Throws a {@link CommandError} if the logs lack what the request needs. */
-export function whyAnalysis(
+/** Throws a {@link CommandError} if the logs lack what the request needs. */
+function whyAnalysis(
   request: WhyLogsRequest,
   healthy?: HealthyLogs,
 ): Parameters<typeof analyzeLogs<WhyResult<null>>>[2] {

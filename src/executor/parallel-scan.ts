@@ -5,6 +5,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { TYPICAL_COMPRESSION_RATIO } from "../base/compression-ratio.js";
+import { definedOnly } from "../base/defined-only.js";
 import type { ByteReader } from "../engine/front/bytes.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
@@ -21,6 +22,7 @@ import type { ThreadDied } from "./isolation/thread-died.js";
 import { isOperatingError, type ThreadReply, type ThreadRequest } from "./protocol.js";
 import type { RowOutputOrder } from "./row-output.js";
 import { makeQuota, quotaOf, type RowQuota } from "./row-quota.js";
+import type { ChunkEvents } from "./scanning.js";
 import { ChunkScanner, collectZones } from "./scanning.js";
 import { ThreadGroups, type ThreadGroupsContext } from "./thread-groups.js";
 
@@ -62,9 +64,7 @@ interface Helped {
 export class ParallelScan {
   readonly #context: ParallelScanContext;
   /** Omits the task's ranges, which use more memory than the chunks. */
-  readonly #task: Pick<ScanTask, "map">;
-  readonly #passedOver: ScanTask["passedOver"];
-  readonly #needsZones: boolean;
+  readonly #task: Pick<ScanTask, "map" | "passedOver"> & { readonly needsZones: boolean };
   readonly #chunks: readonly Chunk[];
   readonly #totalBytes: number;
   readonly #groups: ThreadGroups;
@@ -75,9 +75,11 @@ export class ParallelScan {
 
   constructor(context: ParallelScanContext, task: ScanTask, chunks: readonly Chunk[]) {
     this.#context = context;
-    this.#task = { map: task.map };
-    this.#passedOver = task.passedOver;
-    this.#needsZones = task.needsZones !== undefined;
+    this.#task = {
+      map: task.map,
+      ...definedOnly({ passedOver: task.passedOver }),
+      needsZones: task.needsZones !== undefined,
+    };
     this.#chunks = chunks;
     this.#totalBytes = task.ranges.reduce((sum, range) => sum + range.end - range.start, 0);
     this.#recovery = new CrashRecovery(task, {
@@ -119,7 +121,8 @@ export class ParallelScan {
   }
 
   #countPassedOver(): void {
-    if (this.#passedOver) this.#groups.own.addCounters(this.#passedOver.counters, this.#passedOver.coverageBytes);
+    const { passedOver } = this.#task;
+    if (passedOver) this.#groups.own.addCounters(passedOver.counters, passedOver.coverageBytes);
   }
 
   #begin(chunks: readonly Chunk[], threads: number): Int32Array {
@@ -141,19 +144,14 @@ export class ParallelScan {
     const deadline = new SyncDeadline();
     const sliceMs = this.#sliceMs(chunks);
     let ownBytes = 0;
-    const slice = (): boolean =>
-      scanner.scan(
-        chunks,
-        quota,
-        {
-          ...(this.#needsZones && { onSeen: collectZones(this.#groups.seen) }),
-          onDone: (chunk) => {
-            ownBytes += bytesOf(chunk);
-            this.#context.onProgress(Math.min(this.#totalBytes, ownBytes + ledger.scannedMib * MIB));
-          },
-        },
-        SLICE_BYTES,
-      );
+    const events: ChunkEvents = {
+      ...(this.#task.needsZones && { onSeen: collectZones(this.#groups.seen) }),
+      onDone: (chunk) => {
+        ownBytes += bytesOf(chunk);
+        this.#context.onProgress(Math.min(this.#totalBytes, ownBytes + ledger.scannedMib * MIB));
+      },
+    };
+    const slice = (): boolean => scanner.scan(chunks, quota, events, SLICE_BYTES);
     try {
       let isMore = true;
       while (isMore) isMore = sliceMs === undefined ? slice() : deadline.run(sliceMs, slice);
@@ -188,7 +186,7 @@ export class ParallelScan {
     thread: number,
   ): Promise<Helped | ThreadDeath> {
     const ledger = this.#ledger;
-    const { map } = this.#task;
+    const { map, needsZones } = this.#task;
     const { output } = this.#context;
     const request: ThreadRequest = {
       kind: "scan-shared",
@@ -197,7 +195,7 @@ export class ParallelScan {
       ledger: ledger.shared,
       thread,
       quota,
-      needsZones: this.#needsZones,
+      needsZones,
       ...(output === undefined ? {} : { output }),
     };
     // The output's reader may block indefinitely, so stall detection is disabled while streaming.

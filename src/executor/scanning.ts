@@ -102,7 +102,7 @@ export interface ChunkEvents {
   /** Called before a chunk is scanned. */
   onBegin?(chunk: ScanRange): void;
   /** Reports how many bytes of the chunk have been read. */
-  onProgress?(chunk: ScanRange, doneBytes: number): void;
+  onProgress?(doneBytes: number): void;
   onDone?(chunk: ScanRange): void;
   /** Whether to leave the remaining chunks. */
   isStopped?(): boolean;
@@ -171,7 +171,11 @@ export class ChunkScanner {
       // Files that share a chunk are too small for a summary.
       const onSeen = chunk.following === undefined ? events.onSeen : undefined;
       const output = this.#output;
-      const rows = this.#scanChunk(chunk, (doneBytes) => events.onProgress?.(chunk, doneBytes), {
+      const rows = this.#scanChunk(chunk, {
+        onProgress: (doneBytes) => {
+          reportStep(this.#ledger, this.#thread);
+          events.onProgress?.(isStream(chunk) ? streamProgress(chunk, doneBytes) : doneBytes);
+        },
         ...(onSeen === undefined ? {} : { onSeen: (stats) => onSeen(chunk, stats) }),
         ...(quota === undefined ? {} : { isEnough: (answered) => quota.isEnough(index, answered) }),
         ...(output && { isEnough: () => output.note(index) }),
@@ -185,24 +189,12 @@ export class ChunkScanner {
     return true;
   }
 
-  #scanChunk(
-    range: Chunk,
-    onProgress: (doneBytes: number) => void,
-    others: Pick<ScanEvents, "isEnough" | "onSeen">,
-  ): number {
+  #scanChunk(range: Chunk, events: ScanEvents): number {
     if (this.#ledger.isCancelled) throw new ScanCancelled();
-    const events = {
-      onProgress: (doneBytes: number) => {
-        reportStep(this.#ledger, this.#thread);
-        onProgress(isStream(range) ? streamProgress(range, doneBytes) : doneBytes);
-      },
-      ...others,
-    };
     if (range.following === undefined) {
       return this.#accumulator.scan(this.#readerOf(range), isStream(range) ? endless(range) : range, events);
     }
-    const files = rangesOf(range);
-    return this.#accumulator.scanFiles(files, openReader, events);
+    return this.#accumulator.scanFiles(rangesOf(range), openReader, events);
   }
 
   close(): void {

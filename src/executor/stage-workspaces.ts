@@ -3,6 +3,7 @@
  * scans.
  */
 
+import { getOrCreate } from "../base/get-or-create.js";
 import { Kernels, type MemoryBudget } from "../engine/front/bytes.js";
 import type { Accumulator, QueryWorkspaces } from "../engine/front/execution.js";
 import type { MapPlan } from "../engine/plan.js";
@@ -39,9 +40,7 @@ export class ThreadStageWorkspaces implements QueryWorkspaces {
 
   begin(map: MapPlan): Accumulator {
     this.#turn = (this.#turn + 1) % 2;
-    const workspace = this.#workspaces.get(this.#turn) ?? this.#open();
-    this.#workspaces.set(this.#turn, workspace);
-    return workspace.accumulators.begin(map);
+    return getOrCreate(this.#workspaces, this.#turn, () => this.#open()).accumulators.begin(map);
   }
 
   lend<Result>(use: (kernels: Kernels, budget: MemoryBudget) => Result): Result {

@@ -147,7 +147,7 @@ class RequestHandler {
     try {
       scanner.scan(chunks, quota, {
         onBegin: (chunk) => notes?.begin(pieceOf(work, chunk)),
-        onProgress: (_chunk, doneBytes) => {
+        onProgress: (doneBytes) => {
           if (monotonicMs() - reportedAtMs < PROGRESS_MS) return;
           reportedAtMs = monotonicMs();
           this.#reply({ kind: "progress", doneBytes: finishedBytes + doneBytes });
@@ -164,11 +164,8 @@ class RequestHandler {
       scanner.close();
       notes?.end();
     }
-    if (quota !== undefined)
-      accumulator.addCounters(
-        NO_COUNTERS,
-        chunks.reduce((sum, chunk) => sum + bytesOf(chunk), -finishedBytes),
-      );
+    const unreadBytes = chunks.reduce((sum, chunk) => sum + bytesOf(chunk), -finishedBytes);
+    if (quota !== undefined) accumulator.addCounters(NO_COUNTERS, unreadBytes);
     const file = draft && stoppedAt ? { ...draft, key: stoppedAt.key } : draft;
     this.#replyWith(accumulator.beginSeal(), map, file, { seen, stoppedAt });
   }

@@ -94,12 +94,7 @@ export function contradictionNotes(
     const isNew =
       found.some(({ field }) => field.endsWith(CONTRADICTIONS[kind].field)) &&
       !known.some(({ code }) => codes.includes(code));
-    return isNew
-      ? noteOf(
-          CODES[kind] ?? "unlike-sample",
-          textOf(onlyFile ?? UNNAMED_LOGS),
-          onlyFile === undefined ? [] : [onlyFile],
-        )
-      : [];
+    const files = onlyFile === undefined ? [] : [onlyFile];
+    return isNew ? noteOf(CODES[kind] ?? "unlike-sample", textOf(onlyFile ?? UNNAMED_LOGS), files) : [];
   });
 }

@@ -4,6 +4,7 @@
  */
 
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
+import { getOrCreate } from "../base/get-or-create.js";
 import type { Digest } from "../base/ids.js";
 import { ordinalOf } from "./listed-files.js";
 import { type Manifest, manifestDigest, treeShapeOf } from "./manifest.js";
@@ -24,9 +25,9 @@ type Common = Omit<Manifest, "files">;
 
 const commonParts = new WeakMap<Manifest, Common | null>();
 
-function commonPartOf(manifest: Manifest): Common | null {
-  const known = commonParts.get(manifest);
-  if (known !== undefined) return known;
+const commonPartOf = (manifest: Manifest): Common | null => getOrCreate(commonParts, manifest, findCommonPart);
+
+function findCommonPart(manifest: Manifest): Common | null {
   const {
     files,
     kinds,
@@ -42,9 +43,7 @@ function commonPartOf(manifest: Manifest): Common | null {
   // The owner of a shared span depends on all other spans.
   const isPrivate = kinds !== undefined && files.every((entry) => entry.node !== null || fileCountOf(entry) === 0);
   const common = isPrivate ? { ...rest, kinds: kinds.map((kind) => ({ ...kind, paths: [] })) } : null;
-  const usable = JSON.stringify(common).length <= MAX_COMMON_CHARACTERS ? common : null;
-  commonParts.set(manifest, usable);
-  return usable;
+  return JSON.stringify(common).length <= MAX_COMMON_CHARACTERS ? common : null;
 }
 
 /** Whether the job's pulls carry excerpts. Only its entry node, its replicas and nodes with a client then have its record. */

@@ -1,11 +1,11 @@
 /** The notes on how logs were read, for the records that a scan has found. The planner writes those for the records of a sample. */
 
 import { CONTRADICTIONS, contradictionNotes } from "./contradictions.js";
-import type { DroppedValues } from "./dropped-values.js";
 import type { Finding } from "./findings.js";
 import { GUESS_CAUSES, type GuessCause } from "./guess-causes.js";
 import { type Note, type NoteCode, noteOf } from "./note.js";
 import { sentencesOf, UNNAMED_LOGS, type WordedCode } from "./note-wording.js";
+import type { ScanCounters } from "./result.js";
 
 /** The samples have all of a smaller input. Their checks are finer, because they see each record's neighbors. */
 const SAMPLED_BYTES = 128 * 1024;
@@ -23,15 +23,9 @@ const NOTES: Readonly<Record<GuessCause, GuessNote>> = {
   foreign: { code: "mixed-formats", alike: [] },
 };
 
-interface Counters {
-  readonly bytes: number;
-  readonly findings?: readonly Finding[];
-  readonly dropped?: readonly DroppedValues[];
-}
-
 /** `known` are the other notes of a query. A scan does not count by file, so only a query of one file names it. */
 export function guessNotes(
-  { bytes, findings = [], dropped = [] }: Counters,
+  { bytes, findings = [], dropped = [] }: Pick<ScanCounters, "bytes" | "findings" | "dropped">,
   known: readonly Note[],
   onlyFile: string | undefined,
 ): readonly Note[] {

@@ -3,6 +3,7 @@
  * span of the tree. The holder expands that entry into a manifest of its own, and computes the span as that manifest's root.
  */
 
+import { getOrCreate } from "../base/get-or-create.js";
 import type { FileKind, Manifest } from "./manifest.js";
 import { fileCountOf } from "./manifest-entry.js";
 
@@ -46,14 +47,12 @@ const ordinals = new WeakMap<Manifest, readonly number[]>();
 /** Returns the number of the job's files that precede an entry. Rows are ordered by it. */
 export function ordinalOf(manifest: Manifest, entry: number): number {
   if (manifest.kinds === undefined) return entry;
-  let known = ordinals.get(manifest);
-  if (known === undefined) {
+  const known = getOrCreate(ordinals, manifest, () => {
     let next = manifest.precedingFiles ?? 0;
-    known = manifest.files.map((entry) => {
+    return manifest.files.map((entry) => {
       next += fileCountOf(entry);
       return next - fileCountOf(entry);
     });
-    ordinals.set(manifest, known);
-  }
+  });
   return known[entry] ?? 0;
 }

@@ -7,6 +7,7 @@ import { assert } from "../base/assert.js";
 import { canonicalJson } from "../base/canonical-json.js";
 import { compare } from "../base/compare.js";
 import { digestOf } from "../base/digest.js";
+import { getOrCreate } from "../base/get-or-create.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
 import type { SourceGaps } from "./gap-summaries.js";
@@ -245,12 +246,8 @@ export function manifestDigest(manifest: Manifest, known?: Digest): Digest {
 }
 
 /** Returns the files that any scan of the job may read. */
-export const allFilesOf = ({
-  files,
-  inputs,
-  indexed,
-}: Pick<Manifest, "files" | "inputs" | "indexed">): readonly ManifestEntry[] =>
-  inputs?.files ?? indexed?.files ?? files;
+export const allFilesOf = (manifest: Pick<Manifest, "files" | "inputs" | "indexed">): readonly ManifestEntry[] =>
+  manifest.inputs?.files ?? manifest.indexed?.files ?? manifest.files;
 
 /** Returns how many bytes at the start of a file the job skips. */
 export const seekOffsetOf = ({ request }: Pick<Manifest, "request">, { seekOffset = 0 }: ManifestEntry): number =>
@@ -308,11 +305,7 @@ export const isDropped = ({ dropped }: Pick<Manifest, "dropped">, file: Holder):
 const shapes = new WeakMap<Manifest, TreeShape>();
 
 /** Cached per manifest. */
-export function treeShapeOf(manifest: Manifest): TreeShape {
-  const shape = shapes.get(manifest) ?? buildShape(manifest);
-  shapes.set(manifest, shape);
-  return shape;
-}
+export const treeShapeOf = (manifest: Manifest): TreeShape => getOrCreate(shapes, manifest, buildShape);
 
 function buildShape(manifest: Manifest): TreeShape {
   const { spanLevel, files, zones } = manifest;

@@ -3,6 +3,7 @@
  * `parameters`, and never its `text`.
  */
 
+import { groupBy } from "../base/group-by.js";
 import { nameList } from "../base/name-list.js";
 import type { LogGap } from "./gaps.js";
 
@@ -177,8 +178,7 @@ const MAX_SIMILAR_NOTES = 20;
 
 /** Keeps the first notes of each code, and replaces the others with one note that counts them and has their files. */
 export function limitSimilarNotes(notes: readonly Note[]): readonly Note[] {
-  return [...new Set(notes.map(({ code }) => code))].flatMap((code) => {
-    const similar = notes.filter((note) => note.code === code);
+  return [...groupBy(notes, ({ code }) => code)].flatMap(([code, similar]) => {
     const omitted = similar.slice(MAX_SIMILAR_NOTES);
     if (omitted.length <= 1) return similar;
     const files = omitted.flatMap((note) => note.files);

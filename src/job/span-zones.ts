@@ -3,6 +3,7 @@
  * the same tree.
  */
 
+import { getOrCreate } from "../base/get-or-create.js";
 import { ringHash } from "../base/ring-hash.js";
 import { isListing, type ManifestEntry } from "./manifest-entry.js";
 import { bytesOf, filesOf, rangeOf, rootOf, spansOf, type TreeShape, type Vertex, vertexName } from "./tree.js";
@@ -39,19 +40,9 @@ export function assignSpans(
   const shared = new Map<string, Vertex[]>();
   for (const span of spansOf(shape, rootOf(shape))) {
     const file = files[filesOf(shape, span).first];
-    if (file?.node === null) {
-      const spans = shared.get(file.source) ?? [];
-      spans.push(span);
-      shared.set(file.source, spans);
-    } else {
-      assigned.set(
-        vertexName(span),
-        Math.max(
-          0,
-          zones.findIndex(({ name }) => name === (file?.zone ?? "")),
-        ),
-      );
-    }
+    const ownZone = (): number => zones.findIndex(({ name }) => name === (file?.zone ?? ""));
+    if (file?.node === null) getOrCreate(shared, file.source, () => []).push(span);
+    else assigned.set(vertexName(span), Math.max(0, ownZone()));
   }
   for (const [source, spans] of shared) {
     const weights = zones.map((zone) => shareOf(zone, source));

@@ -6,10 +6,7 @@ import type { JobRequest } from "./request.js";
 export type TimeBounds = Pick<JobRequest, "sinceMs" | "untilMs" | "sinceOffsetMicros" | "untilOffsetMicros">;
 
 /** Unix milliseconds, with microseconds as a fraction. */
-interface ExactRange {
-  readonly sinceMs?: number | undefined;
-  readonly untilMs?: number | undefined;
-}
+type ExactRange = Partial<Record<"sinceMs" | "untilMs", number | undefined>>;
 
 const offsetMicros = (ms: number | undefined, round: (ms: number) => number): number | undefined =>
   ms === undefined ? undefined : Math.round((ms - round(ms)) * 1000) || undefined;

@@ -11,6 +11,7 @@
 import { assert } from "../base/assert.js";
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
+import { getOrCreate } from "../base/get-or-create.js";
 import type { Digest, VertexKey } from "../base/ids.js";
 import { arrivalsWithin } from "./arrivals.js";
 import { formatWithin } from "./format-segments.js";
@@ -83,11 +84,8 @@ const isSealed = (file: ManifestFile, range: ByteRange): boolean => range.end < 
 const keysIn = new WeakMap<Manifest, VertexKeys>();
 
 /** Cached per manifest. */
-export function vertexKeysOf(manifest: Manifest): VertexKeys {
-  const keys = keysIn.get(manifest) ?? new VertexKeys(manifest);
-  keysIn.set(manifest, keys);
-  return keys;
-}
+export const vertexKeysOf = (manifest: Manifest): VertexKeys =>
+  getOrCreate(keysIn, manifest, (one) => new VertexKeys(one));
 
 /** Computes and memoizes the keys of one manifest's vertices. */
 export class VertexKeys {

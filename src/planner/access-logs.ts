@@ -13,8 +13,7 @@ import { isAccessFormat, type TextOfFormat } from "../sources/model/format-field
 export function selectAccessLogs<File extends TextOfFormat>(
   files: readonly File[],
 ): { readonly logs: readonly File[]; readonly skipped: readonly File[] } {
-  const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
-  const selected = new Set([...formats].filter(isAccessFormat));
+  const selected = accessFormatsOf(files);
   const isKept = ({ format, isEmpty }: File): boolean => isEmpty || selected.size === 0 || selected.has(format);
   return { logs: files.filter(isKept), skipped: files.filter((file) => !isKept(file)) };
 }
@@ -22,8 +21,7 @@ export function selectAccessLogs<File extends TextOfFormat>(
 /** Whether the files include access logs of different names, which may be those of a proxy and its backends. */
 export function hasSeveralAccessLogs(files: readonly TextOfFormat[]): boolean {
   if (files.length < 2) return false;
-  const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
-  const selected = new Set([...formats].filter((format) => isAccessFormat(format)));
+  const selected = accessFormatsOf(files);
   const paths = files.flatMap(({ path, format, isEmpty }) => (selected.has(format) && !isEmpty ? path : []));
   return rotatedFamilies(paths).length > 1;
 }
@@ -39,4 +37,9 @@ export function noteOnSkipped(skipped: readonly Pick<TextOfFormat, "path" | "for
   const noun = files.length === 1 ? "file that is not an access log" : "files that are not access logs";
   const list = `${files.length} ${noun}: ${nameList(names)}`;
   return [noteOf("not-access-logs", `skipped ${list}`, files, { skipped: list })];
+}
+
+function accessFormatsOf(files: readonly TextOfFormat[]): ReadonlySet<string> {
+  const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
+  return new Set([...formats].filter(isAccessFormat));
 }

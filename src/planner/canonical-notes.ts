@@ -18,14 +18,8 @@ import { type Note, noteOf } from "../job/note.js";
 import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
 import { computedNamesIn } from "./columns/computed-fields.js";
 import { isFileColumn } from "./columns/query-containers.js";
-import type { QueryState } from "./columns/query-state.js";
+import type { NamesWhere, NotedState, QueryState } from "./columns/query-state.js";
 import { missedColumnNotes, missedColumnsIn } from "./missed-column-notes.js";
-
-/** The part of a query's state that its notes depend on. */
-export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
-
-/** Returns the names of the files to which a condition applies. */
-type NamesWhere = (applies: (format: string, file: number) => boolean) => readonly string[];
 
 /** A query that has every note on the canonical columns of a file. */
 export const FULLY_NOTED_SQL = "SELECT _raw, _level, _message, _time < now()";

@@ -19,12 +19,8 @@ export type PlannedFile = Omit<FileKind, "listedAs" | "paths"> &
   Pick<ManifestFile, "hasEmptyText"> &
   Partial<Pick<ManifestFile, "scanSize">> & { readonly path: string };
 
-export const isEmptyFile = ({
-  isEmpty,
-  scanSize,
-  hasEmptyText,
-}: Pick<PlannedFile, "isEmpty" | "scanSize" | "hasEmptyText">): boolean =>
-  isEmpty === true || scanSize === 0 || hasEmptyText === true;
+export const isEmptyFile = (file: Pick<PlannedFile, "isEmpty" | "scanSize" | "hasEmptyText">): boolean =>
+  file.isEmpty === true || file.scanSize === 0 || file.hasEmptyText === true;
 
 /** Returns the kinds in the order of their first files. `files` are the manifest entries of `found`, and `requested` is the value of `--format`. */
 export function kindsOf(

@@ -15,9 +15,10 @@ import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note
 import { fieldsOfFormats, hasTime } from "../sources/model/format-fields.js";
 import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
 import { ambiguousNameNotes } from "./ambiguous-name-notes.js";
-import { canonicalNotes, isCanonicalEnough, levelScaleNotes, type NotedState, wordedNote } from "./canonical-notes.js";
+import { canonicalNotes, isCanonicalEnough, levelScaleNotes, wordedNote } from "./canonical-notes.js";
 import { containerNotes } from "./columns/query-containers.js";
 import { podNotes } from "./columns/query-pods.js";
+import type { NamesWhere, NotedState } from "./columns/query-state.js";
 import { hasDeclaredColumns } from "./columns/query-state.js";
 import { unitNotes } from "./columns/unit-notes.js";
 import { joinedTables } from "./joined-tables.js";
@@ -33,10 +34,7 @@ export interface NotedFiles {
 
 const MEASURES = ["duration", "size"] as const;
 
-type Applies = (format: string, file: number) => boolean;
-
-/** Returns the distinct names of the nonempty files to which a condition applies. */
-type NamesWhere = (applies: Applies) => readonly string[];
+type Applies = Parameters<NamesWhere>[0];
 
 const namesIn =
   ({ formats, traitsOf }: NotedState, nameOf: NotedFiles["nameOf"]): NamesWhere =>

@@ -11,6 +11,12 @@ import type { QueryState } from "./columns/query-state.js";
 
 const NETWORK_FUNCTIONS: ReadonlySet<string> = new Set(["country", "ip_in_network", "ip_prefix"]);
 
+const WARNINGS = {
+  pseudonyms: "Masked addresses are fictitious, and may belong to someone else. Do not contact or block them.",
+  "masked-networks": "Public IP addresses are pseudonyms, so their countries and networks are meaningless.",
+  "masked-literal": "The query has a value of a masked kind. It can match a pseudonym, but not an original value.",
+};
+
 /** Returns the columns whose values would be masked if their names were next to them, and that the masker cannot locate. */
 function exposedColumns(format: string, mask: ScanMask): readonly string[] {
   if (keyedSpecOf(format) !== undefined || /\b(?:xml|ltsv):|\b(?:embedded|pairs)\(/.test(format)) return [];
@@ -26,29 +32,19 @@ export function maskNotes(
   if (mask === undefined) return [];
   const kinds = mask.layers.flatMap(kindsOfMask);
   const tokens = [request.sql, ...(request.also ?? [])].flatMap((sql) => tokenize(sql));
+  const applies: Readonly<Record<keyof typeof WARNINGS, boolean>> = {
+    pseudonyms: hasPseudonyms(masksOf(request.format)),
+    "masked-networks":
+      kinds.includes("ips") &&
+      tokens.some(({ text }, at) => NETWORK_FUNCTIONS.has(text.toLowerCase()) && tokens[at + 1]?.text === "("),
+    // The wildcards of LIKE would read as percent-encoding.
+    "masked-literal": tokens.some(
+      ({ kind, text }) => kind === "string" && isMaskable(text.replace(/^'|'$|%/g, " "), mask),
+    ),
+  };
   const notes = [noteOf("masked", `These values are masked: ${kinds.join(", ")}.`, [], { kinds: kinds.join() })];
-  if (hasPseudonyms(masksOf(request.format)))
-    notes.push(
-      noteOf(
-        "pseudonyms",
-        "Masked addresses are fictitious, and may belong to someone else. Do not contact or block them.",
-      ),
-    );
-  if (
-    kinds.includes("ips") &&
-    tokens.some(({ text }, at) => NETWORK_FUNCTIONS.has(text.toLowerCase()) && tokens[at + 1]?.text === "(")
-  )
-    notes.push(
-      noteOf("masked-networks", "Public IP addresses are pseudonyms, so their countries and networks are meaningless."),
-    );
-  // The wildcards of LIKE would read as percent-encoding.
-  if (tokens.some(({ kind, text }) => kind === "string" && isMaskable(text.replace(/^'|'$|%/g, " "), mask)))
-    notes.push(
-      noteOf(
-        "masked-literal",
-        "The query has a value of a masked kind. It can match a pseudonym, but not an original value.",
-      ),
-    );
+  for (const code of Object.keys(WARNINGS) as (keyof typeof WARNINGS)[])
+    if (applies[code]) notes.push(noteOf(code, WARNINGS[code]));
   for (const format of new Set(formats)) {
     const columns = exposedColumns(format, mask).join(", ");
     const files = columns === "" ? [] : filesIn(format);

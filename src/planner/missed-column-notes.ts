@@ -12,9 +12,7 @@ import {
 import type { QueryFacts } from "../engine/front/sql.js";
 import { type Note, noteOf } from "../job/note.js";
 import { computedNamesIn } from "./columns/computed-fields.js";
-import type { QueryState } from "./columns/query-state.js";
-
-type State = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
+import type { NamesWhere, NotedState } from "./columns/query-state.js";
 
 const VALUES: Readonly<Record<DefinableColumn, string>> = {
   _client: "addresses",
@@ -30,7 +28,7 @@ const IN_TEXT: Readonly<Record<DefinableColumn, string>> = {
 };
 
 /** Returns the columns that a query names and a file misses. Commands select `_level` from `records()` only to show it. */
-export const missedColumnsIn = (state: State, facts: QueryFacts, file: number): readonly MissedColumn[] =>
+export const missedColumnsIn = (state: NotedState, facts: QueryFacts, file: number): readonly MissedColumn[] =>
   missedColumnsOf(state.traitsOf(file).doubts).filter(
     ({ column }) =>
       facts.columns.has(column) &&
@@ -50,11 +48,7 @@ function exampleOf(file: string, missed: readonly MissedColumn[]): string {
 }
 
 /** Returns at most one note. `namesWhere` returns the names of the files to which a condition applies. */
-export function missedColumnNotes(
-  state: State,
-  facts: QueryFacts,
-  namesWhere: (applies: (format: string, file: number) => boolean) => readonly string[],
-): readonly Note[] {
+export function missedColumnNotes(state: NotedState, facts: QueryFacts, namesWhere: NamesWhere): readonly Note[] {
   if (!DEFINABLE_COLUMNS.some((column) => facts.columns.has(column))) return [];
   const byFile = state.formats.map((_, file) => missedColumnsIn(state, facts, file));
   const files = namesWhere((_, file) => (byFile[file]?.length ?? 0) > 0);

@@ -5,15 +5,12 @@ import { DAY_MS } from "../base/time-units.js";
 import { writtenOffsetIn } from "../engine/front/formats.js";
 import { offsetsOf, timeZoneNamed, zonedText } from "../engine/front/time.js";
 import { type Note, noteOf } from "../job/note.js";
-import type { NotedState } from "./canonical-notes.js";
+import type { NamesWhere, NotedState } from "./columns/query-state.js";
 
 const QUARTER_MS = 91 * DAY_MS;
 
 /** `namesWhere` returns the names of the files to which a condition applies. */
-export function otherOffsetNotes(
-  { request, formats, traitsOf }: NotedState,
-  namesWhere: (applies: (format: string, file: number) => boolean) => readonly string[],
-): readonly Note[] {
+export function otherOffsetNotes({ request, formats, traitsOf }: NotedState, namesWhere: NamesWhere): readonly Note[] {
   const { rangeLacksZone, timeZone = "UTC", sinceMs, untilMs = 0 } = request;
   if (rangeLacksZone !== true) return [];
   const offsets = offsetsOf(timeZoneNamed(timeZone)?.rules ?? "0:0");

@@ -9,17 +9,12 @@ const MAX_WAITING = 200;
 /** This leaves slots for other people, and is the default limit of the nodes on the queries of one user. */
 const SLOTS_PER_USER = 16;
 
-interface SlotLimits {
-  readonly slots: number;
-  /** The time over which a burst of requests arrives. */
-  readonly burstMs: number;
-}
-
 export class RequestSlots {
   readonly #admission: Admission;
   readonly #burstMs: number;
 
-  constructor({ slots, burstMs }: SlotLimits) {
+  /** `burstMs` is the time over which a burst of requests arrives. */
+  constructor({ slots, burstMs }: Readonly<Record<"slots" | "burstMs", number>>) {
     this.#admission = new Admission(processClock, {
       slots,
       slotsPerUser: SLOTS_PER_USER,

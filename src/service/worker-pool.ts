@@ -61,8 +61,7 @@ export class WorkerPool {
     this.#mode = mode;
     this.#arguments = [command, mode];
     this.#shares = new MemoryShares(memoryBytes, MAX_RUNNING[mode]);
-    const slots = this.#shares.count;
-    this.#slots = new RequestSlots({ slots, burstMs: BURST_MS });
+    this.#slots = new RequestSlots({ slots: this.#shares.count, burstMs: BURST_MS });
     this.#idle = Array.from({ length: INITIAL_WORKERS[command][mode] }, () => this.#start());
   }
 

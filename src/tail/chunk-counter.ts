@@ -81,11 +81,8 @@ export class ChunkCounter {
     const findings = [...first.values()].flatMap((one) =>
       typeof one === "string" ? [] : (one.counters.findings ?? []),
     );
-    const widened = widenFormats(
-      { formats: [narrow], filesByFrom: undefined, request: { sql: "" } },
-      [null],
-      findings,
-    )?.[0];
+    const files = { formats: [narrow], filesByFrom: undefined, request: { sql: "" } };
+    const widened = widenFormats(files, [null], findings)?.[0];
     if (widened === undefined) return [...first];
     this.format = widened;
     return this.#count(chunk).map(([metric, outcome]) => {

@@ -1,5 +1,6 @@
 /** The positions of a tail in all of its feeds. The client keeps them, and so does the node that serves the client. */
 
+import { getOrCreate } from "../base/get-or-create.js";
 import type { FeedBatch, FeedCursor, FilePosition } from "../generated/logmr/v1/tail.js";
 
 export class Cursors {
@@ -7,8 +8,7 @@ export class Cursors {
   readonly #feeds = new Map<string, Map<number, FilePosition>>();
 
   apply({ feed, positions, removed = [] }: FeedCursor & Partial<Pick<FeedBatch, "removed">>): void {
-    const known = this.#feeds.get(feed) ?? new Map<number, FilePosition>();
-    this.#feeds.set(feed, known);
+    const known = getOrCreate(this.#feeds, feed, () => new Map());
     for (const position of positions) known.set(position.id, position);
     for (const id of removed) known.delete(id);
   }

@@ -77,13 +77,7 @@ export class NodeFeeds {
     const origin = request.node !== undefined && this.#zone !== "" && { zone: this.#zone };
     const zoned = { ...request, ...origin, query: { ...query, format } };
     const units = permittedGlobs(permitted, source);
-    const order: FeedOrder = {
-      request: zoned,
-      scope,
-      units,
-      temporaryDirectory: this.#temporaryDirectory,
-      port: port2,
-    };
+    const order = { request: zoned, scope, units, temporaryDirectory: this.#temporaryDirectory, port: port2 };
     this.#count += 1;
     const thread = this.#catalog.isShared(source) ? this.#sharedThread : this.#tableThread;
     thread.follow(order, close);

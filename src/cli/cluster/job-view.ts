@@ -3,9 +3,9 @@
 import { percent } from "../../base/percent.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { type JobStatus, phaseText } from "../../job/status.js";
+import { megabytes } from "../output/progress-bar.js";
 
 const BAR_CELLS = 30;
-const BYTES_PER_MB = 1_000_000;
 const MAX_NODES = 24;
 const MAX_NAME_COLUMNS = 20;
 
@@ -82,8 +82,6 @@ function bar(done: number, total: number): string {
   const filled = Math.floor(share * BAR_CELLS);
   return `${"█".repeat(filled)}${"░".repeat(BAR_CELLS - filled)} ${`${Math.floor(share * 100)}`.padStart(3)}%`;
 }
-
-const megabytes = (bytes: number): string => `${(bytes / BYTES_PER_MB).toFixed(1)} MB`;
 
 function remaining(seconds: number): string {
   if (seconds < 60) return `${seconds} s`;

@@ -10,25 +10,21 @@ import { isoTimestamp } from "../../engine/front/time.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import { localTime } from "../../report/local-time.js";
 import { withCustomFormats } from "../options/formats-option.js";
-import { jsonLine, type ListingFormat, listingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
+import { jsonLine, listingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
 import { inputsOrPipe } from "../options/piped-input.js";
+import type { ListingFlags } from "../options/query-options.js";
 import {
   addInputOptions,
   addQuietOptions,
   addResourceOptions,
   clientOptionsOf,
   INPUTS_HELP,
-  type QueryFlags,
 } from "../options/query-options.js";
 import { readNamedFile } from "../options/read-named-file.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { wrappedFor } from "../output/print-message.js";
 import { noteInputs, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
-
-interface Flags extends Omit<QueryFlags, "output"> {
-  readonly output?: ListingFormat;
-}
 
 /** The JSON output has all of them. */
 const MAX_SHOWN_EPISODES = 20;
@@ -48,7 +44,7 @@ export function readRulesFile(path: string): string {
   return readNamedFile(path === "-" ? 0 : path, "the rules file");
 }
 
-async function runTest(path: string, named: readonly string[], flags: Flags): Promise<void> {
+async function runTest(path: string, named: readonly string[], flags: ListingFlags): Promise<void> {
   const { parseRules } = await import("../../analysis/rules/parse-rules.js");
   const { backtestLogs } = await import("../../client/backtest-logs.js");
   const yaml = readRulesFile(path);

@@ -10,7 +10,6 @@ import { failureText } from "../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { scopeText, withLabel } from "../../cluster/alerts/silences.js";
 import type { Labels } from "../../job/alert-rule.js";
-import { parseDuration } from "../options/durations.js";
 import { loadFormats, requestOf } from "../options/formats-option.js";
 import {
   type ListingColumn,
@@ -22,6 +21,7 @@ import {
 } from "../options/listing.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
 import { userZone } from "../options/user-zone.js";
+import { parseDuration } from "../options/value-parsers.js";
 import { localTimeText } from "../output/local-times.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";

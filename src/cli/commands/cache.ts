@@ -19,7 +19,7 @@ export function cacheCommand(): Command {
     .option("--results", "also delete finished jobs and their stored results")
     .addOption(nodeOption())
     .action(clear);
-  return new Command("cache").description("manage the query cache of a cluster").addCommand(withDataDir(command));
+  return new Command("cache").addCommand(withDataDir(command));
 }
 
 async function clear({ node, results = false }: ClearFlags): Promise<void> {

@@ -9,9 +9,8 @@ import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { loopbackNote } from "../cluster/loopback-note.js";
 import { dataDirOption } from "../options/data-dir-option.js";
-import { parseDuration } from "../options/durations.js";
 import { maskOption } from "../options/mask-option.js";
-import { wholeNumber } from "../options/value-parsers.js";
+import { parseDuration, wholeNumber } from "../options/value-parsers.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 
 interface TokenFlags {

@@ -9,7 +9,6 @@ import { tokenCommand } from "./cluster-token.js";
 
 export function clusterCommand(): Command {
   return new Command("cluster")
-    .description("manage tokens and certificates")
     .addCommand(initCommand())
     .addCommand(tokenCommand())
     .addCommand(ssoCommand())

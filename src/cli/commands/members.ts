@@ -59,7 +59,6 @@ const byName = (left: ListedMember, right: ListedMember): number => compare(left
 
 export function membersCommand(): Command {
   return new Command("members")
-    .description("list the members of a cluster")
     .addOption(nodeOption())
     .option("--all", "include retired members", false)
     .option(

@@ -15,7 +15,6 @@ import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { halfOfMemory } from "../../runtime/memory-size.js";
-import { parseDuration } from "../options/durations.js";
 import { nodeOption } from "../options/listing.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
@@ -30,6 +29,7 @@ import {
   queryTimesOf,
 } from "../options/query-options.js";
 import { separateQuery } from "../options/sql-argument.js";
+import { parseDuration } from "../options/value-parsers.js";
 import { withLocalTimes } from "../output/local-times.js";
 import { checkNotRead, isParquetName, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, OUTPUT_FORMATS, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
@@ -166,9 +166,8 @@ async function notesOnProxies(options: ClientOptions, sql: string, result: Query
   const [from = null, ...others] = new Set(sourcesOfQuery(sql));
   // A query that names each side in a FROM clause of its own tells them apart.
   if (others.length > 0) return [];
-  return await proxiedRequestNotes({ ...options, inputs: from === null ? options.inputs : [from] }, sql).catch(
-    () => [],
-  );
+  const inputs = from === null ? options.inputs : [from];
+  return await proxiedRequestNotes({ ...options, inputs }, sql).catch(() => []);
 }
 
 async function logZone(client: QueryClient, sql: string, onNote: (text: string) => void): Promise<string> {

@@ -3,30 +3,19 @@
 import { Command } from "commander";
 import { findSensitive, type SensitiveFinding } from "../../client/find-sensitive.js";
 import { timesOf } from "../../client/time-range.js";
-import {
-  type ListingColumn,
-  type ListingFormat,
-  listingFormat,
-  listingOutputOption,
-  listingText,
-  nodeOption,
-} from "../options/listing.js";
+import { type ListingColumn, listingFormat, listingOutputOption, listingText, nodeOption } from "../options/listing.js";
 import { inputsOrPipe } from "../options/piped-input.js";
+import type { ListingFlags } from "../options/query-options.js";
 import {
   addInputOptions,
   addQuietOptions,
   addResourceOptions,
   clientOptionsOf,
   OPTIONAL_INPUTS_HELP,
-  type QueryFlags,
 } from "../options/query-options.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
-
-interface Flags extends Omit<QueryFlags, "output"> {
-  readonly output?: ListingFormat;
-}
 
 const COLUMNS: readonly ListingColumn<SensitiveFinding>[] = [
   { name: "node", type: "string", value: ({ node }) => node ?? "" },
@@ -42,7 +31,7 @@ export function secretsCommand(): Command {
   return addResourceOptions(command).addOption(nodeOption());
 }
 
-async function runSecrets(named: readonly string[], flags: Flags): Promise<void> {
+async function runSecrets(named: readonly string[], flags: ListingFlags): Promise<void> {
   const options = clientOptionsOf(await inputsOrPipe(named, flags), flags, 0);
   const result = await findSensitive(options, timesOf({ ...(await withLogZone(options.inputs, flags)), seek: false }));
   const [findings, stream] = [result.value, standardOutput()];

@@ -119,7 +119,6 @@ function logsText(files: readonly ListedFile[], isPartial: boolean): string {
 
 export function sourcesCommand(): Command {
   return new Command("sources")
-    .description("list a cluster's logs, with their sizes, times and nodes")
     .addOption(nodeOption())
     .addOption(listingOutputOption())
     .addOption(

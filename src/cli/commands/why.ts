@@ -14,7 +14,7 @@ import {
   clientOptionsOf,
   OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
-import { RepeatableOption } from "../options/repeatable-option.js";
+import { listOption } from "../options/repeatable-option.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { oneOf, outputOf } from "../options/value-parsers.js";
 import { withLogZone } from "../options/with-log-zone.js";
@@ -60,10 +60,9 @@ export function whyCommand(): Command {
       oneOf(["same-time", "before"]),
     )
     .addOption(
-      new RepeatableOption(
+      listOption(
         "--baseline-input <input>",
         "treat the errors in these healthy logs as normal, and all others as an incident; repeatable",
-        (input: string, earlier: readonly string[] = []) => [...earlier, input],
       ),
     )
     .addOption(seekOption())

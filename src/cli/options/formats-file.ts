@@ -49,180 +49,178 @@ interface Sample {
 
 /** Throws a YamlError or a QueryError with the file name and line of a mistake. */
 export function parseFormatsFile(path: string, content: string, onWarning?: OnWarning): readonly NamedFormat[] {
-  return new FormatsFile(path, content, onWarning).formats();
+  const yaml = new YamlFile(path, content, onWarning);
+  const { contents } = yaml;
+  if (contents === null) return [];
+  const entries = yaml.entries(contents, "a mapping from names to formats");
+  const read = entries.map(([name, node]) => readFormat(yaml, name, node));
+  const detection = detectionRequest(definitionsOf(read.map(({ format }) => format)));
+  for (const { format, samples } of read) testComputed(yaml, format, samples, detection);
+  return read.map(({ format }) => format);
 }
 
-class FormatsFile {
-  readonly #yaml: YamlFile;
-
-  constructor(path: string, content: string, onWarning: OnWarning | undefined) {
-    this.#yaml = new YamlFile(path, content, onWarning);
-  }
-
-  formats(): readonly NamedFormat[] {
-    const { contents } = this.#yaml;
-    if (contents === null) return [];
-    const entries = this.#yaml.entries(contents, "a mapping from names to formats");
-    const read = entries.map(([name, node]) => this.#format(name, node));
-    const detection = detectionRequest(definitionsOf(read.map(({ format }) => format)));
-    for (const { format, samples } of read) this.#testComputed(format, samples, detection);
-    return read.map(({ format }) => format);
-  }
-
-  #format(name: string, node: Node): { readonly format: NamedFormat; readonly samples: readonly Sample[] } {
-    if (!CUSTOM_NAME.test(name))
-      throw this.#yaml.mistake(node, `invalid format name "${name}"; use lowercase letters, digits, - and _`);
-    const parts = new Map(this.#yaml.entries(node, `"format" and "samples" for ${name}`));
-    const unknown = [...parts].find(([key]) => !["format", "files", "fields", "samples"].includes(key));
-    if (unknown !== undefined) {
-      throw this.#yaml.mistake(
-        unknown[1],
-        `unknown key "${unknown[0]}"; a format has "format", "files", "fields" and "samples"`,
-      );
-    }
-    const definition = parts.get("format");
-    if (definition === undefined)
-      throw this.#yaml.mistake(node, `${name} has no "format", such as re:(?<time>\\S+) (?<message>.*)`);
-    const isAuto = this.#yaml.text(definition) === AUTO;
-    const all = fieldEntries(this.#yaml, parts.get("fields"));
-    const times = all.flatMap((entry) => declaredTime(this.#yaml, entry) ?? []);
-    const entries = all.filter((entry) => declaredTime(this.#yaml, entry) === undefined);
-    const samples = this.#samples(parts.get("samples"));
-    const files = parts.get("files");
-    if (isAuto) {
-      if (all.length === 0) throw this.#yaml.mistake(node, `${name} has "format: auto", so it needs "fields" to add`);
-      const fields = entries.map((entry) => computedField(this.#yaml, entry));
-      const computed = { name, fields, files: globsOf(this.#yaml, files), isTested: samples.length > 0 };
-      if (times.length === 0) return { format: { name, text: undefined, computed }, samples };
-      if (files !== undefined)
-        throw this.#yaml.mistake(
-          files,
-          'a declared time applies to every log that has its key; move it to an entry without "files"',
-        );
-      const timed = KEYED_FORMATS.map((inner) => customFormatString({ name, sources: times, inner }));
-      return { format: { name, text: undefined, computed, timed }, samples };
-    }
-    if (files !== undefined)
-      throw this.#yaml.mistake(
-        files,
-        '"files" needs "format: auto"; any other format applies to the files that it parses',
-      );
-    const sources = [...times, ...entries.filter((entry) => !hasSql(entry)).map((entry) => this.#source(entry))];
-    const fields = entries.filter(hasSql).map((entry) => computedField(this.#yaml, entry));
-    if (samples.length === 0)
-      throw this.#yaml.mistake(
-        parts.get("samples") ?? node,
-        `${name} needs "samples": example lines with their expected values`,
-      );
-    const custom = { name, sources, inner: this.#yaml.text(definition) };
-    const text = customFormatString(custom);
-    const resolved = this.#testSamples(text, definition, samples, fields.length === 0);
-    if (fields.length === 0) return { format: { name, text }, samples };
-    const computed = { name, fields, isTested: true };
-    return {
-      format: { name, text: customFormatString({ ...custom, ...keysRead(computed, resolved) }), computed },
-      samples,
-    };
-  }
-
-  #source([field, node]: readonly [string, Node]): FieldSource {
-    if (isScalar(node)) return { field, from: this.#yaml.text(node) };
-    const parts = new Map(this.#yaml.entries(node, `the key that becomes ${field}`));
-    const from = parts.get("from");
-    if (from === undefined)
-      throw this.#yaml.mistake(node, `${field} needs "from": its key in the log, or "sql": an expression`);
-    const unitNode = parts.get("unit");
-    // Without its unit, every value of the field would be off by a factor.
-    const typo = [...parts].find(([key]) => nearestName(key, ["unit"]) !== undefined);
-    if (unitNode === undefined && typo !== undefined)
-      throw this.#yaml.mistake(typo[1], `unknown key "${typo[0]}"; did you mean "unit"?`);
-    this.#warnOfUnknown(parts, "a field", ["from", "unit"]);
-    const unit = unitNode === undefined ? undefined : this.#yaml.text(unitNode);
-    if (unit !== undefined && !isTimeUnit(unit)) {
-      throw this.#yaml.mistake(
-        unitNode ?? node,
-        `unknown unit "${unit}"; the units are ${Object.keys(TIME_UNITS).join(", ")}`,
-      );
-    }
-    return { field, from: this.#yaml.text(from), ...(unit === undefined ? {} : { unit }) };
-  }
-
-  #warnOfUnknown(parts: ReadonlyMap<string, Node>, noun: string, keys: readonly string[]): void {
-    for (const [key, value] of parts) {
-      if (!keys.includes(key)) this.#yaml.warn(value, `"${key}" has no effect; ${noun} has "${keys.join('" and "')}"`);
-    }
-  }
-
-  #samples(node: Node | undefined): readonly Sample[] {
-    const problem = '"samples" must be a list, where each item begins with "- line:"';
-    return (node === undefined ? [] : this.#yaml.items(node, problem)).map((sample) => {
-      const parts = new Map(this.#yaml.entries(sample, `"line" and "expect"`));
-      const line = parts.get("line");
-      if (line === undefined) throw this.#yaml.mistake(sample, 'a sample needs a "line"');
-      this.#warnOfUnknown(parts, "a sample", ["line", "expect"]);
-      const expect = parts.get("expect");
-      const expected = expect === undefined ? [] : this.#yaml.entries(expect, "a mapping from field names to values");
-      return { line, bytes: Buffer.from(this.#yaml.text(line)), expected };
-    });
-  }
-
-  /** Returns the format of the samples. The keys of JSON and logfmt are inferred from all of them together. */
-  #testSamples(text: string, definition: Node, cases: readonly Sample[], testsValues: boolean): string {
-    const bytes = Buffer.concat(cases.flatMap((one) => [one.bytes, Buffer.from("\n")]));
-    const format = this.#resolved(text, definition, bytes);
-    for (const { line, bytes: lineBytes, expected } of cases) {
-      const names = new Set(expected.map(([name]) => name));
-      const row = runFieldProgram(formatByName(format), new Uint8Array(lineBytes), names);
-      if (row === undefined) throw this.#yaml.mistake(line, "this line does not match the format");
-      for (const [name, node] of testsValues ? expected : []) {
-        const { type } = formatByName(format).fields.find((field) => field.name === name) ?? fieldNamed(name);
-        this.#expect(name, valueText(row.values.get(name) ?? null, type), type, node);
-      }
-    }
-    return format;
-  }
-
-  /** `detection` chooses among all formats of the file. */
-  #testComputed({ text, computed }: NamedFormat, samples: readonly Sample[], detection: string): void {
-    if (computed === undefined) return;
-    checkFunctions(computed);
-    if (samples.length === 0) return;
-    const names = [
-      ...computed.fields.map(({ name }) => name),
-      ...samples.flatMap(({ expected }) => expected.map(([name]) => name)),
-    ];
-    const columns = [...new Set(names)];
-    const rows = sampleValues(
-      text ?? detection,
-      computed,
-      samples.map(({ bytes }) => bytes),
-      columns,
+function readFormat(
+  yaml: YamlFile,
+  name: string,
+  node: Node,
+): { readonly format: NamedFormat; readonly samples: readonly Sample[] } {
+  if (!CUSTOM_NAME.test(name))
+    throw yaml.mistake(node, `invalid format name "${name}"; use lowercase letters, digits, - and _`);
+  const parts = new Map(yaml.entries(node, `"format" and "samples" for ${name}`));
+  const unknown = [...parts].find(([key]) => !["format", "files", "fields", "samples"].includes(key));
+  if (unknown !== undefined) {
+    throw yaml.mistake(
+      unknown[1],
+      `unknown key "${unknown[0]}"; a format has "format", "files", "fields" and "samples"`,
     );
-    for (const [index, { line, expected }] of samples.entries()) {
-      const row = rows[index];
-      if (row === undefined && expected.length > 0) throw this.#yaml.mistake(line, "this line does not start a record");
-      for (const [name, node] of expected) {
-        const value = row?.[columns.indexOf(name)] ?? null;
-        const type =
-          typeof value === "number" ? "f64" : /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(`${value}`) ? "timestamp" : "string";
-        this.#expect(name, value === null ? null : String(value), type, node);
-      }
+  }
+  const definition = parts.get("format");
+  if (definition === undefined)
+    throw yaml.mistake(node, `${name} has no "format", such as re:(?<time>\\S+) (?<message>.*)`);
+  const isAuto = yaml.text(definition) === AUTO;
+  const all = fieldEntries(yaml, parts.get("fields"));
+  const times = all.flatMap((entry) => declaredTime(yaml, entry) ?? []);
+  const entries = all.filter((entry) => declaredTime(yaml, entry) === undefined);
+  const samples = readSamples(yaml, parts.get("samples"));
+  const files = parts.get("files");
+  if (isAuto) {
+    if (all.length === 0) throw yaml.mistake(node, `${name} has "format: auto", so it needs "fields" to add`);
+    const fields = entries.map((entry) => computedField(yaml, entry));
+    const computed = { name, fields, files: globsOf(yaml, files), isTested: samples.length > 0 };
+    if (times.length === 0) return { format: { name, text: undefined, computed }, samples };
+    if (files !== undefined)
+      throw yaml.mistake(
+        files,
+        'a declared time applies to every log that has its key; move it to an entry without "files"',
+      );
+    const timed = KEYED_FORMATS.map((inner) => customFormatString({ name, sources: times, inner }));
+    return { format: { name, text: undefined, computed, timed }, samples };
+  }
+  if (files !== undefined)
+    throw yaml.mistake(files, '"files" needs "format: auto"; any other format applies to the files that it parses');
+  const sources = [...times, ...entries.filter((entry) => !hasSql(entry)).map((entry) => readSource(yaml, entry))];
+  const fields = entries.filter(hasSql).map((entry) => computedField(yaml, entry));
+  if (samples.length === 0)
+    throw yaml.mistake(
+      parts.get("samples") ?? node,
+      `${name} needs "samples": example lines with their expected values`,
+    );
+  const custom = { name, sources, inner: yaml.text(definition) };
+  const text = customFormatString(custom);
+  const resolved = testSamples(yaml, text, definition, samples, fields.length === 0);
+  if (fields.length === 0) return { format: { name, text }, samples };
+  const computed = { name, fields, isTested: true };
+  return {
+    format: { name, text: customFormatString({ ...custom, ...keysRead(computed, resolved) }), computed },
+    samples,
+  };
+}
+
+function readSource(yaml: YamlFile, [field, node]: readonly [string, Node]): FieldSource {
+  if (isScalar(node)) return { field, from: yaml.text(node) };
+  const parts = new Map(yaml.entries(node, `the key that becomes ${field}`));
+  const from = parts.get("from");
+  if (from === undefined)
+    throw yaml.mistake(node, `${field} needs "from": its key in the log, or "sql": an expression`);
+  const unitNode = parts.get("unit");
+  // Without its unit, every value of the field would be off by a factor.
+  const typo = [...parts].find(([key]) => nearestName(key, ["unit"]) !== undefined);
+  if (unitNode === undefined && typo !== undefined)
+    throw yaml.mistake(typo[1], `unknown key "${typo[0]}"; did you mean "unit"?`);
+  warnOfUnknown(yaml, parts, "a field", ["from", "unit"]);
+  const unit = unitNode === undefined ? undefined : yaml.text(unitNode);
+  if (unit !== undefined && !isTimeUnit(unit)) {
+    throw yaml.mistake(unitNode ?? node, `unknown unit "${unit}"; the units are ${Object.keys(TIME_UNITS).join(", ")}`);
+  }
+  return { field, from: yaml.text(from), ...(unit === undefined ? {} : { unit }) };
+}
+
+function warnOfUnknown(yaml: YamlFile, parts: ReadonlyMap<string, Node>, noun: string, keys: readonly string[]): void {
+  for (const [key, value] of parts) {
+    if (!keys.includes(key)) yaml.warn(value, `"${key}" has no effect; ${noun} has "${keys.join('" and "')}"`);
+  }
+}
+
+function readSamples(yaml: YamlFile, node: Node | undefined): readonly Sample[] {
+  const problem = '"samples" must be a list, where each item begins with "- line:"';
+  return (node === undefined ? [] : yaml.items(node, problem)).map((sample) => {
+    const parts = new Map(yaml.entries(sample, `"line" and "expect"`));
+    const line = parts.get("line");
+    if (line === undefined) throw yaml.mistake(sample, 'a sample needs a "line"');
+    warnOfUnknown(yaml, parts, "a sample", ["line", "expect"]);
+    const expect = parts.get("expect");
+    const expected = expect === undefined ? [] : yaml.entries(expect, "a mapping from field names to values");
+    return { line, bytes: Buffer.from(yaml.text(line)), expected };
+  });
+}
+
+/** Returns the format of the samples. The keys of JSON and logfmt are inferred from all of them together. */
+function testSamples(
+  yaml: YamlFile,
+  text: string,
+  definition: Node,
+  cases: readonly Sample[],
+  testsValues: boolean,
+): string {
+  const bytes = Buffer.concat(cases.flatMap((one) => [one.bytes, Buffer.from("\n")]));
+  const format = resolveSamples(yaml, text, definition, bytes);
+  for (const { line, bytes: lineBytes, expected } of cases) {
+    const names = new Set(expected.map(([name]) => name));
+    const row = runFieldProgram(formatByName(format), new Uint8Array(lineBytes), names);
+    if (row === undefined) throw yaml.mistake(line, "this line does not match the format");
+    for (const [name, node] of testsValues ? expected : []) {
+      const { type } = formatByName(format).fields.find((field) => field.name === name) ?? fieldNamed(name);
+      expectValue(yaml, name, valueText(row.values.get(name) ?? null, type), type, node);
     }
   }
+  return format;
+}
 
-  #expect(name: string, value: string | null, type: string, node: Node): void {
-    const expectedValue = isScalar(node) && node.value === null ? null : this.#yaml.text(node);
-    if (!isSame(value, expectedValue, type))
-      throw this.#yaml.mistake(node, `${name} is ${JSON.stringify(value)}, not ${JSON.stringify(expectedValue)}`);
-  }
-
-  #resolved(text: string, definition: Node, bytes: Uint8Array): string {
-    try {
-      return resolveFormat(text, { bytes, isWhole: true, referenceMs: 0 }).format;
-    } catch (error) {
-      if (error instanceof FormatError) throw this.#yaml.mistake(definition, error.message);
-      throw error;
+/** `detection` chooses among all formats of the file. */
+function testComputed(
+  yaml: YamlFile,
+  { text, computed }: NamedFormat,
+  samples: readonly Sample[],
+  detection: string,
+): void {
+  if (computed === undefined) return;
+  checkFunctions(computed);
+  if (samples.length === 0) return;
+  const names = [
+    ...computed.fields.map(({ name }) => name),
+    ...samples.flatMap(({ expected }) => expected.map(([name]) => name)),
+  ];
+  const columns = [...new Set(names)];
+  const rows = sampleValues(
+    text ?? detection,
+    computed,
+    samples.map(({ bytes }) => bytes),
+    columns,
+  );
+  for (const [index, { line, expected }] of samples.entries()) {
+    const row = rows[index];
+    if (row === undefined && expected.length > 0) throw yaml.mistake(line, "this line does not start a record");
+    for (const [name, node] of expected) {
+      const value = row?.[columns.indexOf(name)] ?? null;
+      const type =
+        typeof value === "number" ? "f64" : /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(`${value}`) ? "timestamp" : "string";
+      expectValue(yaml, name, value === null ? null : String(value), type, node);
     }
+  }
+}
+
+function expectValue(yaml: YamlFile, name: string, value: string | null, type: string, node: Node): void {
+  const expectedValue = isScalar(node) && node.value === null ? null : yaml.text(node);
+  if (!isSame(value, expectedValue, type))
+    throw yaml.mistake(node, `${name} is ${JSON.stringify(value)}, not ${JSON.stringify(expectedValue)}`);
+}
+
+function resolveSamples(yaml: YamlFile, text: string, definition: Node, bytes: Uint8Array): string {
+  try {
+    return resolveFormat(text, { bytes, isWhole: true, referenceMs: 0 }).format;
+  } catch (error) {
+    if (error instanceof FormatError) throw yaml.mistake(definition, error.message);
+    throw error;
   }
 }
 

@@ -14,12 +14,12 @@ import { checkOutputFile, isParquetName } from "../output/output-file.js";
 import { OUTPUT_FORMATS, type OutputFormat } from "../output/print-table.js";
 import { printNotes } from "../output/result-notes.js";
 import { stderrObserver } from "../output/stderr-observer.js";
-import { parseDuration } from "./durations.js";
+import type { ListingFormat } from "./listing.js";
 import { noteLocalFlags } from "./local-flags.js";
 import { GROUP } from "./option-groups.js";
 import { noSeekOption, seekOption } from "./seek-options.js";
 import { zoneOfEnvironment } from "./user-zone.js";
-import { oneOf, outputOf, wholeNumber } from "./value-parsers.js";
+import { oneOf, outputOf, parseDuration, wholeNumber } from "./value-parsers.js";
 
 export interface QueryFlags extends TimeFlags {
   readonly format?: string;
@@ -44,6 +44,9 @@ export interface QueryFlags extends TimeFlags {
   readonly expectHolders?: number;
   readonly priority?: JobPriority;
 }
+
+/** The flags of a command that reads logs and prints a listing. */
+export type ListingFlags = Omit<QueryFlags, "output"> & { readonly output?: ListingFormat };
 
 export const INPUTS_HELP =
   'files, directories, globs, s3:// or https:// URLs, "-" for standard input, or cluster sources such as web: or web:access.log';

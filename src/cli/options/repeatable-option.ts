@@ -7,3 +7,7 @@ export class RepeatableOption<Value> extends Option {
     this.argParser<Value | undefined>(combine);
   }
 }
+
+/** Returns an option whose values are collected in order. */
+export const listOption = (flags: string, description: string): Option =>
+  new RepeatableOption<readonly string[]>(flags, description, (value, earlier = []) => [...earlier, value]);

@@ -1,6 +1,7 @@
 /** Parsers for option values. They throw commander's error, which is printed after the option's name. */
 
 import { InvalidArgumentError } from "commander";
+import { durationMs } from "../../base/duration.js";
 
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
@@ -8,6 +9,13 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
     if (/^\d{1,15}$/.test(text) && value >= min && value <= max) return value;
     throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
   };
+}
+
+/** Parses a value such as `30s` or `10m` into milliseconds. */
+export function parseDuration(text: string): number {
+  const ms = durationMs(text);
+  if (ms === undefined) throw new InvalidArgumentError("Expected a duration such as 30s or 10m.");
+  return ms;
 }
 
 /** Each command has one of these names for its readable output. */

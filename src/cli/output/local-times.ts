@@ -1,18 +1,16 @@
 /** Shows times to people in their own zone. */
 
+import { clockText } from "../../client/clock-text.js";
 import { valuesOfBatch, withStrings } from "../../engine/front/output.js";
-import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed, zonedText } from "../../engine/front/time.js";
+import { offsetsOf, timeZoneNamed, zonedText } from "../../engine/front/time.js";
 import type { ColumnBatch, LazyResultTable, Value } from "../../job/result.js";
 import type { OutputFormat } from "./print-table.js";
 
 const offsetsIn = (zone: string | undefined) => offsetsOf((zone && timeZoneNamed(zone)?.rules) || "0:0");
 
 /** Turns a time in ISO 8601 into `2026-03-02 10:15:30` in a zone. Undefined means UTC. */
-export function localTimeText(iso: string, zone: string | undefined): string {
-  const micros = BigInt(Date.parse(iso)) * 1000n;
-  const { date, time } = timestampParts(micros + offsetOfMoment(offsetsIn(zone), micros));
-  return `${date} ${time}`;
-}
+export const localTimeText = (iso: string, zone: string | undefined): string =>
+  clockText(BigInt(Date.parse(iso)) * 1000n, zone);
 
 /** For the formats that people read, turns timestamps into text with the offset of a zone, as `--tz` does. */
 export function withLocalTimes(

@@ -44,8 +44,11 @@ export class ProgressBar {
   }
 }
 
+/** For example, `12.3 MB`. */
+export const megabytes = (bytes: number): string => `${(bytes / BYTES_PER_MB).toFixed(1)} MB`;
+
 export function progressText(doneBytes: number, totalBytes: number | undefined): string {
-  const done = `${(doneBytes / BYTES_PER_MB).toFixed(1)} MB`;
+  const done = megabytes(doneBytes);
   if (totalBytes === undefined || totalBytes === 0) return done;
   const share = Math.min(1, doneBytes / totalBytes);
   const filled = Math.round(share * BAR_CELLS);

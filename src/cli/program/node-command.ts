@@ -3,7 +3,7 @@
 import { Command, Option } from "commander";
 import { packageVersion } from "../../base/package-root.js";
 import { NODE_SETTINGS, SETTING_NAMES, type Setting } from "../../node/settings/node-settings.js";
-import { RepeatableOption } from "../options/repeatable-option.js";
+import { listOption } from "../options/repeatable-option.js";
 import { addExamples, fitHelp } from "./help-text.js";
 
 const PRECEDENCE = `Each setting can also be set in the environment (LOGMR_DATA_DIR for --data-dir; separate multiple values with commas) or
@@ -30,9 +30,5 @@ export function nodeCommand(): Command {
 
 function optionOf(name: string, setting: Setting): Option {
   const flag = setting.type === "switch" ? `--${name}` : `--${name} <${setting.placeholder}>`;
-  if (!setting.repeated) return new Option(flag, setting.description);
-  return new RepeatableOption<readonly string[]>(flag, setting.description, (value, earlier = []) => [
-    ...earlier,
-    value,
-  ]);
+  return setting.repeated ? listOption(flag, setting.description) : new Option(flag, setting.description);
 }

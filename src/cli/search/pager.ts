@@ -4,9 +4,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { EXIT } from "../../client/exit-codes.js";
 import { platform } from "../../runtime/platform.js";
+import type { Destination } from "./search-destination.js";
 
-export interface Pager {
-  write(text: string | Buffer): Promise<void>;
+export interface Pager extends Destination {
   /** Resolves when the user has left the pager. */
   close(): Promise<void>;
 }

@@ -9,7 +9,7 @@ import type { MatchCount } from "../../client/search/histogram.js";
 import type { SearchRequest } from "../../client/search/search-request.js";
 import { commandFor, wrappedFor } from "../output/print-message.js";
 import { standardError } from "../output/standard-streams.js";
-import { inputWords, type SearchFlags } from "./search-arguments.js";
+import { flagWords, inputWords, type SearchFlags } from "./search-arguments.js";
 
 /** Returns an empty string unless the rise lasts until the last match. It uses only the counts that the search already has. */
 export function riseFooter(
@@ -29,10 +29,7 @@ export function riseFooter(
   const rise = findOnset({ startMs: first * MINUTE_MS, stepMs: MINUTE_MS, matches });
   if (rise?.isOngoing !== true) return "";
   const { since, until, tz } = flags;
-  const range = Object.entries({ since, until, tz }).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, value],
-  );
-  const words = ["-e", request.search.text, ...range].map(shellWord);
+  const words = ["-e", request.search.text, ...flagWords({ since, until, tz })].map(shellWord);
   const sentence = riseSentence("matches", rise, rise.fromMs, clockOf(last * MINUTE_MS, request.timeZone));
   const command = printableCommand(["logmr why", ...words, ...inputWords(inputs, flags)].join(" "));
   return `${wrappedFor(standardError(), sentence)}\n${commandFor(standardError(), `Next: ${command}`)}\n`;

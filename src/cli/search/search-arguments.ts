@@ -21,7 +21,7 @@ import type { CustomFormatFlags } from "../options/formats-option.js";
 import { GROUP } from "../options/option-groups.js";
 import { hasDefaultCluster, inputsOrPipe } from "../options/piped-input.js";
 import { addInputOptions, addQuietOptions, type QueryFlags } from "../options/query-options.js";
-import { RepeatableOption } from "../options/repeatable-option.js";
+import { listOption } from "../options/repeatable-option.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
@@ -68,11 +68,7 @@ export class SearchCommand extends Command {
 
 /** Several `-e` are alternatives, as in grep. */
 export const searchTextOption = (): Option =>
-  new RepeatableOption<readonly string[]>(
-    "-e <text>",
-    "search for this text; all arguments are then inputs",
-    (text, earlier = []) => [...earlier, text],
-  );
+  listOption("-e <text>", "search for this text; all arguments are then inputs");
 
 export const ignoreCaseOption = (): Option =>
   new Option("-i, --ignore-case", "ignore case even in terms with capitals");
@@ -241,9 +237,11 @@ export function inputWords(
   inputs: readonly string[],
   { node, format, formatFlags, seek }: Pick<SearchFlags, "node" | "format" | "seek"> & CustomFormatFlags,
 ): readonly string[] {
-  const flags = Object.entries({ node, ...readingFlags(format), ...formatFlags }).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, value],
-  );
+  const flags = flagWords({ node, ...readingFlags(format), ...formatFlags });
   const paths = inputs.map((input) => (/^-./.test(input) ? `./${input}` : displayName(input)));
   return [...paths, ...flags, ...(seek === undefined ? [] : [seek ? "--seek" : "--no-seek"])].map(shellWord);
 }
+
+/** Returns `--NAME` and the value for each flag that has one. */
+export const flagWords = (flags: Readonly<Record<string, string | undefined>>): readonly string[] =>
+  Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));

@@ -51,9 +51,8 @@ export function summaryLines(
   const newest = total === undefined ? noun(matches) : `${number(matches)} of ${noun(total)}`;
   const found = cursor !== null ? `Newest ${newest}` : matches === 0 ? "No matches" : noun(matches);
   const indexed = ruledOutBytes === 0 ? "" : `; the index ruled out ${formatByteSize(ruledOutBytes)}`;
-  const lines = [`${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s${indexed}.`].map(
-    (line) => `${wrapWords(prefix + line, width, prefix.length)}\n`,
-  );
+  const line = `${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s${indexed}.`;
+  const lines = [`${wrapWords(prefix + line, width, prefix.length)}\n`];
   if (cursor === null) return lines;
   if (!showsCursor) return [...lines, `${prefix}For older matches, add --all or -n COUNT.\n`];
   // The flag stays with its value, so that both can be copied at once.

@@ -24,18 +24,11 @@ export type Statement =
 
 export type QueryMessage = Statement & { readonly options: Omit<QueryOptions, "signal"> };
 
-export type SearchMessage = {
-  readonly kind: "search";
-  readonly text: string;
-  readonly options: Omit<SearchOptions, "signal">;
-};
+/** A command with a search text. */
+type TextMessage<Kind, Options> = { readonly kind: Kind; readonly text: string; readonly options: Options };
 
-export type TailMessage = {
-  readonly kind: "tail";
-  readonly text: string;
-  readonly options: Omit<TailOptions, "signal" | "onStart">;
-};
-
+export type SearchMessage = TextMessage<"search", Omit<SearchOptions, "signal">>;
+export type TailMessage = TextMessage<"tail", Omit<TailOptions, "signal" | "onStart">>;
 export type PatternsMessage = { readonly kind: "patterns"; readonly options: Omit<PatternOptions, "signal"> };
 export type WhyMessage = { readonly kind: "why"; readonly options: Omit<WhyOptions, "signal"> };
 

@@ -12,7 +12,6 @@ import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT, usageError } from "../exit-codes.js";
 
 export interface IndexedInputs extends IndexSizes {
-  readonly directory: string;
   /** The number of indexes that were built, and of those that were up to date. */
   readonly built: number;
   readonly current: number;
@@ -65,15 +64,12 @@ export async function indexInputs(
   for (const name of store.names)
     if ((store.statOf(name)?.mtimeMs ?? 0) < Date.now() - MAX_UNUSED_MS) store.remove(name);
   store.removeUnfinished();
-  return { ...totals, directory, skipped: inputs.flatMap((input) => (isIndexable(input) ? [] : input.path)), failures };
+  return { ...totals, skipped: inputs.flatMap((input) => (isIndexable(input) ? [] : input.path)), failures };
 }
 
 function unwritable(directory: string, error: unknown): unknown {
   if (!(error instanceof Error && "errno" in error)) return error;
   const problem = `cannot store an index in ${directory}: ${messageOf(error)}`;
-  return new CommandError(
-    EXIT.failed,
-    `${problem}; free some space, or set XDG_CACHE_HOME to another directory`,
-    error,
-  );
+  const advice = "free some space, or set XDG_CACHE_HOME to another directory";
+  return new CommandError(EXIT.failed, `${problem}; ${advice}`, error);
 }

@@ -100,18 +100,12 @@ export class LocalQueryClient implements QueryClient {
   }
 
   #optionsFor({ writing, ...request }: QueryRequest): LocalQueryOptions {
-    const { format, accessLogsOnly, allowIncomplete, threads, memoryBytes, maxResultBytes, observer } = this.#options;
+    const { format, accessLogsOnly, allowIncomplete, threads, memoryBytes, usesIndexes } = this.#options;
+    const { maxResultBytes, observer } = this.#options;
     return {
       ...request,
       files: this.#files,
-      ...definedOnly({
-        format,
-        accessLogsOnly,
-        allowIncomplete,
-        threads,
-        memoryBytes,
-        usesIndexes: this.#options.usesIndexes,
-      }),
+      ...definedOnly({ format, accessLogsOnly, allowIncomplete, threads, memoryBytes, usesIndexes }),
       // The size limit applies to the whole result, so no row may be written before it is checked.
       ...definedOnly({ writing: maxResultBytes === undefined ? writing : undefined, onProgress: observer?.onProgress }),
     };

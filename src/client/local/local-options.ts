@@ -18,10 +18,6 @@ export interface LocalQueryOptions extends QueryRequest {
   /** Overrides format detection. */
   readonly format?: string;
   readonly accessLogsOnly?: boolean;
-  /** See `JobRequest.returnsUtc`. */
-  readonly returnsUtc?: boolean;
-  /** See `JobRequest.rangeLacksZone`. */
-  readonly rangeLacksZone?: boolean;
   /** False to read the files that a substring index rules out too. */
   readonly usesIndexes?: boolean;
   /** Skips unreadable files, and ranges that crash their reader. */

@@ -61,11 +61,8 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }),
   };
   const overAll: BufferedQuery = (request) => runLocalQuery({ ...request, ...common, inputs: all, threads });
-  const {
-    inputs: found,
-    screened,
-    skippedBytes,
-  }: ScreenedInputs = defersDetection ? await screenInputs(all, screen, overAll) : { inputs: all };
+  const screening: ScreenedInputs = defersDetection ? await screenInputs(all, screen, overAll) : { inputs: all };
+  const { inputs: found, screened, skippedBytes } = screening;
   const inputs = kept === undefined ? found : withWholeLines(found, Date.now());
   const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs) : { logs: inputs, skipped: [] };
   const notes = noteOnSkipped(skipped.map((file) => ({ ...file, path: nameOfFile(file.path) })));

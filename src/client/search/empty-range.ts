@@ -3,9 +3,9 @@
 import { hasRange, rangeCondition } from "../../analysis/search/matches.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { microsOf } from "../../base/unix-time.js";
-import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { type Note, noteOf } from "../../job/note.js";
 import { seekTo } from "../../job/request.js";
+import { clockText } from "../clock-text.js";
 import type { Snapshot, TimeRange } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
@@ -28,13 +28,7 @@ export async function emptyRangeNotes(
   const span = `SELECT min(_time), max(_time), count_if(${rangeCondition(request)}) FROM records()`;
   const [[first, last, inRange] = []] = (await snapshot.query({ sql: span, ...ends })).table.rows;
   if (Number(inRange) > 0 || typeof last !== "bigint") return [];
-  const zone = timeZoneNamed(timeZone);
-  const textOf = (micros: bigint): string => {
-    const { date, time } = timestampParts(
-      micros + (zone === undefined ? 0n : offsetOfMoment(offsetsOf(zone.rules), micros)),
-    );
-    return `${date} ${time}`;
-  };
+  const textOf = (micros: bigint): string => clockText(micros, timeZone);
   const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : textOf(microsOf(ms))));
   const range = since && until ? `from ${since} to ${until}` : since ? `since ${since}` : `before ${until}`;
   const [start, end] = [first, last].map((time) => (typeof time === "bigint" ? textOf(time) : undefined));

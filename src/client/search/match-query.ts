@@ -71,13 +71,7 @@ export class MatchQuery {
   predicate = "true";
   /** Receives the records that have arrived, while a query for records on a cluster is slow. */
   onArrived: ((records: readonly LogRecord[]) => void) | undefined;
-  #coverage: SearchCoverage = {
-    lines: 0,
-    bytes: 0,
-    skippedBytes: 0,
-    notes: [],
-    status: COMPLETE,
-  };
+  #coverage: SearchCoverage = { lines: 0, bytes: 0, skippedBytes: 0, notes: [], status: COMPLETE };
   /** The files with matches that a time range excluded because they have no timestamp. */
   readonly #undatedFiles = new Set<string>();
   /** Each query may read other records, so of each kind, the note with the highest count is kept. */

@@ -79,6 +79,12 @@ export interface QueryState {
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
 
+/** The part of a query's state that its notes depend on. */
+export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
+
+/** Returns the names of the files to which a condition applies. */
+export type NamesWhere = (applies: (format: string, file: number) => boolean) => readonly string[];
+
 type Files = Pick<QueryState, "formats" | "filesByFrom" | "hasSeveralLogs">;
 
 type Clauses = Pick<Files, "filesByFrom"> & { readonly formats: readonly unknown[] };

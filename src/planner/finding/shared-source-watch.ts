@@ -10,6 +10,7 @@ import type { Exchange } from "../../ports/exchange.js";
 import type { Listing, SourceCatalog } from "../../ports/source-catalog.js";
 import { filesOf } from "../../sources/model/listing.js";
 import { firstHolders } from "./ask-holders.js";
+import type { HolderAnswer } from "./merge-holders.js";
 import { mergeHolders } from "./merge-holders.js";
 import { offersOf } from "./source-files.js";
 
@@ -89,10 +90,7 @@ async function differsFromQueried(
     ),
   ]);
   const lists = answers.filter((listing) => typeof listing !== "string");
-  const isSame = (other: Listing): boolean =>
-    !mergeHolders(
-      source,
-      [own, other].map((list) => ({ id: view.self, name: "", files: filesOf(list) })),
-    ).isDifferent;
+  const answerOf = (list: Listing): HolderAnswer => ({ id: view.self, name: "", files: filesOf(list) });
+  const isSame = (other: Listing): boolean => !mergeHolders(source, [own, other].map(answerOf)).isDifferent;
   return lists.length > 0 && !lists.some(isSame);
 }

@@ -105,12 +105,10 @@ export interface SourceOffers {
 }
 
 /** Returns the sorted names of the sources offered by members that have not left. */
-export function sourceNames({
-  members,
-}: {
+export function sourceNames(view: {
   readonly members: readonly Pick<Member, "state" | "sources">[];
 }): readonly string[] {
-  const present = members.filter((member) => member.state !== "left");
+  const present = view.members.filter((member) => member.state !== "left");
   return [...new Set(present.flatMap((member) => member.sources.map(({ name }) => name)))].sort();
 }
 
@@ -196,14 +194,10 @@ export class SourceFinder {
     const unreachable: UnreachableHolder[] = [];
     const notes: Note[] = [];
     const present: HolderListing[] = [];
-    const finish = (): void =>
-      this.#addStandIns(
-        { view, describe },
-        request,
-        present,
-        { files, unreachable, holders: listings.length, notes },
-        done,
-      );
+    const finish = (): void => {
+      const found = { files, unreachable, holders: listings.length, notes };
+      this.#addStandIns({ view, describe }, request, present, found, done);
+    };
     let waiting = listings.length;
     if (waiting === 0) finish();
     for (const { node, holders } of listings) {

@@ -1,7 +1,6 @@
 /** The routes that run SQL. */
 
 import { sourceOfPanelSql, usesTimeBucket, withTimeBucket } from "../../analysis/dashboards/panel-sql.js";
-import { logList } from "../../base/log-names.js";
 import { sqlString } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import { exactIsoOf } from "../../base/unix-time.js";
@@ -9,17 +8,15 @@ import { chartInput } from "../../charts/chart-input.js";
 import type { ChartInput } from "../../charts/chart-model.js";
 import { bucketMsOf } from "../../charts/time-step.js";
 import { explainedQuery } from "../../client/explain-result.js";
-import { missingText } from "../../client/missing-text.js";
-import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryObserver, QueryResult } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { AGGREGATE_NAMES, SCALAR_NAMES, sourcesOfQuery } from "../../engine/front/sql.js";
-import { type NoteLines, noteTexts } from "../../job/note.js";
 import { type BodyOf, flag, required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute, LIGHT_PAGE, route } from "../route.js";
 import { optionsOf } from "../scope.js";
-import { OUTPUT, OUTPUTS, type ShownTable, sendTable, shownTable } from "./tables.js";
+import type { Caveats } from "./tables.js";
+import { caveatsOfResult, OUTPUT, OUTPUTS, type ShownTable, sendTable, shownTable } from "./tables.js";
 
 const QUERY = {
   sql: required(text("A SELECT statement. Without FROM, it reads the inputs. $time is a bucket that fits the range.")),
@@ -77,7 +74,7 @@ export interface QueryProgress {
   readonly totalBytes: number;
 }
 
-export interface QueryOutcome extends ShownTable {
+export interface QueryOutcome extends ShownTable, Caveats {
   readonly type: "result";
   /** The query that ran, if the request has `$time`. */
   readonly sql?: string;
@@ -85,9 +82,6 @@ export interface QueryOutcome extends ShownTable {
   readonly unparsed: number;
   /** Whether some values did not fit their column's type, and became NULL. */
   readonly dropsValues: boolean;
-  readonly missing: string | undefined;
-  readonly notes: readonly string[];
-  readonly noteLines: NoteLines;
   /** The inputs to name in a command. Empty if the SQL names them. */
   readonly inputs: readonly string[];
   /** The time range that was read, in ISO 8601. */
@@ -124,19 +118,14 @@ export const queryEventsRoute = eventRoute({
     const sql = await expandedSql(body, options);
     const inputs = sourcesOfQuery(sql).includes(null) ? options.inputs : [];
     await runQuery({ ...body, sql, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
-      const caveats = {
-        unparsed: leftOut?.unparsed ?? 0,
-        missing: missingText(status, logList, notes),
-        notes: noteTexts(notes),
-      };
       return emit({
         type: "result",
         ...(sql !== body.sql && { sql }),
         ...shownTable(table),
         bytes: table.counters.bytes,
         dropsValues: table.counters.malformedFields > 0,
-        ...caveats,
-        noteLines: noteLines(notes),
+        unparsed: leftOut?.unparsed ?? 0,
+        ...caveatsOfResult({ status, notes }),
         inputs,
         since,
         until,

@@ -1,29 +1,22 @@
-import { logList } from "../../base/log-names.js";
 import { exactIsoOf } from "../../base/unix-time.js";
-import { missingText } from "../../client/missing-text.js";
-import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
 import type { QueryResult } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { withDefaultMask } from "../../job/default-mask.js";
 import { extentOf } from "../../job/extent.js";
-import { type NoteLines, noteTexts } from "../../job/note.js";
 import { flag, SELECTION } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { nodeFlagOf } from "../scope.js";
 import { progressObserver, type QueryProgress } from "./query.js";
+import type { Caveats } from "./tables.js";
+import { caveatsOfResult } from "./tables.js";
 
 /** The default of `logmr report --top`. */
 const TOP = 10;
 
 export type ReportEvent =
   | QueryProgress
-  | {
-      readonly type: "caveats";
-      readonly missing: string | undefined;
-      readonly notes: readonly string[];
-      readonly noteLines: NoteLines;
-    }
+  | ({ readonly type: "caveats" } & Caveats)
   | {
       readonly type: "report";
       readonly html: string;
@@ -52,13 +45,7 @@ export const reportRoute = eventRoute({
     const format = showSecrets ? options.format : masked;
     const client = await openClient({ ...options, format, allowIncomplete, accessLogsOnly: true, observer, extent });
     const flags = { node: scope.cluster && nodeFlagOf(scope.cluster), countries: scope.countries, allowIncomplete };
-    const emitCaveats = ({ status, notes }: QueryResult): void =>
-      void emit({
-        type: "caveats",
-        missing: missingText(status, logList, notes),
-        notes: noteTexts(notes),
-        noteLines: noteLines(notes),
-      });
+    const emitCaveats = (result: QueryResult): void => void emit({ type: "caveats", ...caveatsOfResult(result) });
     const { report, ...data } = await client.snapshot("report", (snapshot) =>
       buildReport(snapshot, {
         kind: "page",

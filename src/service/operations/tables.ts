@@ -1,9 +1,12 @@
 /** Result tables and their caveats, as the API returns them. */
 
+import { logList } from "../../base/log-names.js";
 import { missingText } from "../../client/missing-text.js";
+import { noteLines } from "../../client/note-lines.js";
 import type { QueryResult } from "../../client/query-client.js";
 import { plainText } from "../../engine/front/display.js";
 import { formatRows, type RowFormat } from "../../engine/front/output.js";
+import type { NoteLines } from "../../job/note.js";
 import { noteTexts } from "../../job/note.js";
 import type { LazyResultTable, ResultColumn } from "../../job/result.js";
 import { choice } from "../parameters.js";
@@ -59,4 +62,16 @@ export function shownTable({ columns, rows: all }: LazyResultTable): ShownTable 
     if (rows.length === MAX_SHOWN_ROWS || characters > MAX_SHOWN_CHARACTERS) break;
   }
   return { columns, rows, totalRows: all.length };
+}
+
+/** What a page shows next to a result. */
+export interface Caveats {
+  readonly missing: string | undefined;
+  readonly notes: readonly string[];
+  readonly noteLines: NoteLines;
+}
+
+/** Describes what a result lacks, and shortens its notes. */
+export function caveatsOfResult({ status, notes }: Pick<QueryResult, "status" | "notes">): Caveats {
+  return { missing: missingText(status, logList, notes), notes: noteTexts(notes), noteLines: noteLines(notes) };
 }
