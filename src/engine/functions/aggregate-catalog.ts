@@ -241,13 +241,16 @@ const BY_NAME: ReadonlyMap<string, AggregateFunction> = new Map(AGGREGATES.map((
 export const aggregateFunction = (name: string): AggregateFunction | undefined =>
   BY_NAME.get(name) ?? (name === LIST_DISTINCT.name ? LIST_DISTINCT : undefined);
 
-/** Returns the result type of an aggregate in a plan. */
-export function resultTypeOf(call: AggregateCall): ValueType {
-  if (call.function === CODE_VALUES.name) return "string";
-  const known = call.function === COUNT_DISTINCT.name ? COUNT_DISTINCT : aggregateFunction(call.function);
-  if (known === undefined) throw new RangeError(`the catalog has no aggregate ${call.function}`);
-  return known.resultType(call.argument?.type ?? "i64");
+/** Returns an aggregate by its name in a plan. Throws a RangeError if there is none. */
+export function planAggregate(name: string): AggregateFunction {
+  const known = name === COUNT_DISTINCT.name ? COUNT_DISTINCT : aggregateFunction(name);
+  if (known === undefined) throw new RangeError(`the catalog has no aggregate ${name}`);
+  return known;
 }
+
+/** Returns the result type of an aggregate in a plan. */
+export const resultTypeOf = ({ function: name, argument }: AggregateCall): ValueType =>
+  name === CODE_VALUES.name ? "string" : planAggregate(name).resultType(argument?.type ?? "i64");
 
 /** The names that a query can call. `avg` is rewritten to sum / count, so it has no definition. */
 export const AGGREGATE_NAMES: readonly string[] = [

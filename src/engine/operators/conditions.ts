@@ -1,6 +1,7 @@
 /** Static analysis of filter expressions. */
 
 import { isComputedInKernels } from "../functions/catalog.js";
+import { hasCall, withParts } from "../functions/rewrite-expression.js";
 import { ARITHMETIC as ARITHMETIC_FUNCTIONS } from "../functions/scalar/arithmetic.js";
 import type { CallExpression, Expression } from "../plan.js";
 
@@ -24,9 +25,6 @@ const ARITHMETIC: ReadonlySet<string> = new Set(["abs", ...ARITHMETIC_FUNCTIONS.
 /** Whether the expression has integer arithmetic, which fails the query if it overflows in a live row. */
 export const mayOverflow = (expression: Expression): boolean =>
   hasCall(expression, (call) => call.type !== "f64" && ARITHMETIC.has(call.function));
-
-const hasCall = (expression: Expression, test: (call: CallExpression) => boolean): boolean =>
-  expression.kind === "call" && (test(expression) || expression.arguments.some((part) => hasCall(part, test)));
 
 /** Functions that succeed for every string, even though they may fall back to JavaScript. */
 const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set([
@@ -68,9 +66,6 @@ const SELECTING: ReadonlySet<string> = new Set(["json_leaves", "json_list", "jso
 export function testOfSource({ test, type, arguments: [list, ...others] }: CallExpression): Expression | undefined {
   let source = list;
   while (source?.kind === "call" && SELECTING.has(source.function)) [source] = source.arguments;
-  const substituted = (part: Expression): Expression => {
-    if (part.kind === "key") return [source, ...others][part.index] ?? part;
-    return part.kind === "call" ? { ...part, arguments: part.arguments.map(substituted) } : part;
-  };
-  return test && type === "bool" ? substituted(test) : undefined;
+  if (test === undefined || type !== "bool") return undefined;
+  return withParts(test, (part) => (part.kind === "key" ? [source, ...others][part.index] : undefined));
 }

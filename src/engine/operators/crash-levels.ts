@@ -12,11 +12,9 @@ import { FieldColumns } from "../formats/steps/field-columns.js";
 import { levelSpan } from "../formats/steps/level-cache.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
+import { HAS_VALUE, IS_NULL } from "./other-format-reader.js";
 import { SavedRows } from "./saved-rows.js";
 import { TraceMarks } from "./trace-marks.js";
-
-/** Outcomes of `keepOutcomes` in assembly/dropped-values.ts. */
-const [HAS_VALUE, IS_NULL] = [3, 4];
 
 /** These crashes name the level `fatal`, but not as their first word. Any other is an `error`. */
 const FATAL_SHAPES = [literal("PHP Fatal error")];

@@ -7,6 +7,7 @@
 
 import type { ByteReader } from "../byte-reader.js";
 import type { LineRange, LineSplitter, RowKind } from "../formats/steps/line-splitter.js";
+import { splitTextAt } from "../formats/steps/line-splitter.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { readFully } from "./read-fully.js";
@@ -60,18 +61,7 @@ function findBoundary(
   if (newline < boundary - 1) {
     const isLastText = from + length >= scanSize;
     splitter.begin();
-    const start = newline + 1;
-    const text = {
-      lineStart: start,
-      searchFrom: start,
-      textStart: start,
-      lastLine: 0,
-      textEnd,
-      rangeStart: 0,
-      rangeEnd: boundary,
-      isLastText,
-      origin: 0,
-    };
+    const text = { ...splitTextAt(newline + 1, textEnd), rangeStart: 0, rangeEnd: boundary, isLastText };
     splitter.split(text, kind, { onBatch: () => undefined });
     if (text.lineStart >= boundary) return from + text.lineStart - buffer.address;
   }

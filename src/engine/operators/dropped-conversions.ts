@@ -6,6 +6,7 @@
 import type { Column } from "../batches/batch.js";
 import { noFailures, type Step } from "../batches/step.js";
 import type { DroppedRows, DropSource } from "../formats/steps/dropped-rows.js";
+import { hasCall } from "../functions/rewrite-expression.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { CallExpression, Expression } from "../plan.js";
@@ -96,13 +97,10 @@ export function droppedConversionSteps(
   return [...parts, ...reports];
 }
 
-const readsLookup = (expression: Expression): boolean =>
-  expression.kind === "call" && (expression.function === "lookup_value" || expression.arguments.some(readsLookup));
-
 /** Returns the column that a text comes from. A plan does not have the names of the columns that a join supplies. */
 function nameOf(text: Expression): string {
   const name = fieldsOf(text)[0]?.name ?? "";
-  if (readsLookup(text) || name.startsWith("\0join")) return "a joined table";
+  if (hasCall(text, (call) => call.function === "lookup_value") || name.startsWith("\0join")) return "a joined table";
   return name.startsWith("\0") ? "a subquery" : name;
 }
 

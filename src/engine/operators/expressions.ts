@@ -119,16 +119,12 @@ export class ExpressionCompiler implements Compilation {
 
 /** Returns the fields that a map plan reads. */
 export function fieldsOfMap(map: MapPlan): ReadonlySet<string> {
+  const roots =
+    map.code === undefined
+      ? [...map.keys, ...map.aggregates.flatMap(({ argument, order = null, filter }) => [argument, order, filter])]
+      : map.code.columns.map(({ expression }) => expression);
   const names = new Set<string>();
-  collectFields(map.filter, names);
-  for (const { expression } of map.code?.columns ?? []) collectFields(expression, names);
-  const { keys, aggregates } = map.code === undefined ? map : { keys: [], aggregates: [] };
-  for (const key of keys) collectFields(key, names);
-  for (const { argument, filter, order = null } of aggregates) {
-    collectFields(argument, names);
-    collectFields(order, names);
-    collectFields(filter, names);
-  }
+  for (const root of [map.filter, ...roots]) collectFields(root, names);
   for (const { list, element, ordinal } of map.unnests?.toReversed() ?? []) {
     names.delete(element.name);
     names.delete(ordinal.name);

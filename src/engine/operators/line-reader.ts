@@ -13,6 +13,7 @@ import {
   LineSplitter,
   type RowKind,
   type SplitText,
+  splitTextAt,
 } from "../formats/steps/line-splitter.js";
 import { inputEnded, lineTooLong } from "../formats/steps/scan-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -104,7 +105,7 @@ export class LineReader implements ScannedText {
     let isInsideLine = start > 0;
     let position = isInsideLine ? start - 1 : 0;
     let filled = this.#compact(0, 0, position);
-    const text = emptyTextAt(filled);
+    const text = { ...splitTextAt(filled, filled), rangeStart: 0, rangeEnd: 0, isLastText: false };
     this.#current = { reader, text, isStream: !Number.isFinite(range.scanSize) };
     let isMarkPossible = start === 0;
     let isLastText = false;
@@ -246,18 +247,6 @@ export class LineReader implements ScannedText {
 }
 
 const isSpace = (byte: number): boolean => byte <= 0x20;
-
-const emptyTextAt = (start: Address): SplitText => ({
-  lineStart: start,
-  searchFrom: start,
-  lastLine: 0,
-  textStart: start,
-  textEnd: start,
-  rangeStart: 0,
-  rangeEnd: 0,
-  isLastText: false,
-  origin: 0,
-});
 
 /** Marks all text before `start` as processed. */
 function beginAt(text: SplitText, start: Address): void {

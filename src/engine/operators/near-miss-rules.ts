@@ -11,7 +11,7 @@ import { LEVELS } from "../formats/model/levels.js";
 import { isOptionalColumn } from "../formats/model/pick.js";
 import type { CallExpression, Expression, MapPlan } from "../plan.js";
 import type { Needle } from "../regex/needles.js";
-import { callOf } from "./calls/call-compiler.js";
+import { callOf, textOf } from "./calls/call-compiler.js";
 import { conjunctsOf, testOfSource } from "./conditions.js";
 import { fieldsOf } from "./dictionaries/string-uses.js";
 import { expressionText } from "./expression-text.js";
@@ -37,7 +37,6 @@ const FALSE: Expression = { kind: "literal", type: "bool", value: false };
 const RAW: Expression = { kind: "field", type: "string", name: "_raw" };
 const LEVEL = canonicalValue("_level");
 
-const textOf = (value: string): Expression => ({ kind: "literal", type: "string", value });
 const isTrue = (condition: Expression): boolean => condition.kind === "literal" && condition.value === true;
 
 function allOf(conditions: readonly Expression[]): Expression {
@@ -64,13 +63,6 @@ function withTests(condition: Expression, replace: (test: Expression) => Express
   if (!isConnective(condition)) return replace(condition);
   const operands = condition.arguments.map((operand) => withTests(operand, replace));
   return condition.function === "and" ? allOf(operands) : anyOf(operands);
-}
-
-/** Replaces the outermost parts of an expression for which `replace` returns another. */
-export function withParts(whole: Expression, replace: (part: Expression) => Expression | undefined): Expression {
-  const replaced = replace(whole);
-  if (replaced !== undefined || whole.kind !== "call") return replaced ?? whole;
-  return { ...whole, arguments: whole.arguments.map((part) => withParts(part, replace)) };
 }
 
 export const rejectedBy = (filter: Expression): Expression =>

@@ -7,10 +7,11 @@ import { getOrCreate } from "../../base/get-or-create.js";
 import { isPodField } from "../../job/pods.js";
 import { RECORD_ZONE } from "../formats/canonical/canonical-fields.js";
 import { isOptionalColumn } from "../formats/model/pick.js";
+import { withParts } from "../functions/rewrite-expression.js";
 import { columnOfOwnType, type Expression, type FieldExpression, type MapPlan } from "../plan.js";
-import { callOf } from "./calls/call-compiler.js";
+import { callOf, textOf } from "./calls/call-compiler.js";
 import { conjunctsOf } from "./conditions.js";
-import { type NearMissRule, rejectedBy, withParts } from "./near-miss-rules.js";
+import { type NearMissRule, rejectedBy } from "./near-miss-rules.js";
 
 /** A longer list has identifiers that were copied from somewhere, and would slow down the scan. */
 const MAX_VALUES = 32;
@@ -56,11 +57,7 @@ function lenientFilter(filter: Expression, cause: keyof typeof PATTERNS): Expres
     const comparison = comparisonOf(test);
     if (comparison === undefined || comparison.values.length > MAX_VALUES || test.kind !== "call") return undefined;
     const pattern = PATTERNS[cause](comparison.values.map(escaped).join("|"));
-    const isNear = callOf("regexp_matches", "bool", comparison.field, {
-      kind: "literal",
-      type: "string",
-      value: pattern,
-    });
+    const isNear = callOf("regexp_matches", "bool", comparison.field, textOf(pattern));
     return test.function === "ne" ? callOf("not", "bool", isNear) : isNear;
   });
 }

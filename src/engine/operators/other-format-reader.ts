@@ -15,7 +15,7 @@ import { convertedValue } from "./plan-for-format.js";
 
 /** The outcomes of `keepOutcomes` in assembly/dropped-values.ts. */
 export const HAS_VALUE = 3;
-const IS_NULL = 4;
+export const IS_NULL = 4;
 
 export interface OtherFormatReader {
   /** Leaves those of the chosen rows live that parse, have the evidence, and do not just look like the format. */

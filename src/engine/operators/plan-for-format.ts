@@ -6,6 +6,7 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { Format } from "../formats/model/format.js";
 import { resolveField } from "../formats/model/synonyms.js";
+import { withMapExpressions } from "../functions/rewrite-expression.js";
 import {
   type CallExpression,
   columnOfOwnType,
@@ -40,23 +41,7 @@ export function expressionForFormat(expression: Expression, format: Format): Exp
 
 export function planForFormat(plan: MapPlan, format: Format): MapPlan {
   if (format.varied === undefined) return plan;
-  const own = (expression: Expression): Expression => expressionForFormat(expression, format);
-  const { unnests, filter, keys, aggregates, code } = plan;
-  return {
-    ...plan,
-    ...(unnests && { unnests: unnests.map((unnest) => ({ ...unnest, list: own(unnest.list) })) }),
-    filter: filter && own(filter),
-    keys: keys.map(own),
-    aggregates: aggregates.map((aggregate) => ({
-      ...aggregate,
-      argument: aggregate.argument && own(aggregate.argument),
-      filter: aggregate.filter && own(aggregate.filter),
-      ...(aggregate.order && { order: own(aggregate.order) }),
-    })),
-    ...(code && {
-      code: { ...code, columns: code.columns.map((column) => ({ ...column, expression: own(column.expression) })) },
-    }),
-  };
+  return withMapExpressions(plan, (expression) => expressionForFormat(expression, format));
 }
 
 /** Like {@link expressionForFormat}, but leaves the columns as they are. */

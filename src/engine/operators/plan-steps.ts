@@ -5,6 +5,7 @@
 
 import { assert } from "../../base/assert.js";
 import { canonicalJson } from "../../base/canonical-json.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { ScanFailures, Step } from "../batches/step.js";
 import { DroppedRows } from "../formats/steps/dropped-rows.js";
@@ -14,6 +15,7 @@ import type { PartialSchema, SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { AccumulatorPlace } from "../partial/row-schema.js";
 import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression } from "../plan.js";
+import { addColumn } from "./calls/call-compiler.js";
 import { conversionsIn, droppedConversionSteps, whereTrue } from "./dropped-conversions.js";
 import { ExpressionCompiler, type FieldSource, fieldsOfMap } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";
@@ -130,13 +132,13 @@ export class PlanSteps {
 
   /** Returns the row locations, ordered by the aggregate's ORDER BY expression or else by time. */
   #locationsOf(compiler: ExpressionCompiler, { tableKind, order = TIME }: SideTable): LocationColumns | undefined {
-    if (!recordsPositions(tableKind) || this.position === undefined) return undefined;
-    const name = canonicalJson(order);
-    const cached = this.#locations.get(name);
-    if (cached !== undefined) return cached;
-    const locations = new LocationColumns(this.#batch, groupable(compiler, compiler.compile(order)), this.position);
-    this.#locations.set(name, locations);
-    return locations;
+    const { position } = this;
+    if (!recordsPositions(tableKind) || position === undefined) return undefined;
+    return getOrCreate(
+      this.#locations,
+      canonicalJson(order),
+      () => new LocationColumns(this.#batch, groupable(compiler, compiler.compile(order)), position),
+    );
   }
 
   /** Sets the file for subsequent batches. */
@@ -202,7 +204,7 @@ function compileArgument(
   const argument = place.aggregate.name === "count" && input.type !== "bool" ? input : groupable(compiler, input);
   if (call.filter === null) return argument.vector;
   const condition = compiler.compile(call.filter);
-  const out = batch.newColumn("i64");
-  compiler.addStep((rows) => batch.kernels.call.nullUnless(condition.vector, argument.vector, out.vector, rows));
-  return out.vector;
+  return addColumn(compiler, "i64", (out, rows) =>
+    batch.kernels.call.nullUnless(condition.vector, argument.vector, out, rows),
+  ).vector;
 }

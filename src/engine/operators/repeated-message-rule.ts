@@ -3,16 +3,15 @@
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { isSyslog } from "../formats/definitions/mixed-formats.js";
 import type { Format } from "../formats/model/format.js";
+import { withParts } from "../functions/rewrite-expression.js";
 import type { Expression, MapPlan } from "../plan.js";
-import { callOf, integerOf } from "./calls/call-compiler.js";
+import { callOf, integerOf, textOf } from "./calls/call-compiler.js";
 import { conjunctsOf } from "./conditions.js";
-import { type NearMissRule, withParts } from "./near-miss-rules.js";
+import type { NearMissRule } from "./near-miss-rules.js";
 
 /** Every such line has this text. */
 export const REPEATED_TEXT = "message repeated ";
 const MESSAGE: Expression = { kind: "field", type: "string", name: "message" };
-
-const textOf = (value: string): Expression => ({ kind: "literal", type: "string", value });
 
 /** The first is rsyslog's, and the second that of sysklogd and the BSDs, which does not quote the message. */
 const STARTS = [REPEATED_TEXT, `last ${REPEATED_TEXT}`];

@@ -7,6 +7,7 @@ import type { Batch, Column } from "../batches/batch.js";
 import type { RowBatches } from "../batches/row-batches.js";
 import { noFailures, type ScanFailures } from "../batches/step.js";
 import { overflowError } from "../errors/scalar-error.js";
+import { fitsI64 } from "../functions/scalar/cast.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
 import type { PartialSchema } from "../partial/partial-schema.js";
@@ -18,7 +19,6 @@ import { type MapSteps, unnestSteps } from "./unnest-steps.js";
 
 /** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_CHARACTER_BYTES = 3;
-const I64_BITS = 64;
 
 export type FedRows = Iterable<readonly Value[]> | RowBatches;
 
@@ -168,7 +168,7 @@ export class RowFeeder implements FieldSource {
       view.setFloat64(at, Number(value ?? 0), true);
     } else {
       const integer = BigInt(value ?? 0);
-      if (BigInt.asIntN(I64_BITS, integer) !== integer) throw overflowError(integer, name);
+      if (!fitsI64(integer)) throw overflowError(integer, name);
       view.setBigInt64(at, integer, true);
     }
   }

@@ -171,6 +171,16 @@ function sideRowColumns(
   }
 }
 
+/** Adds a step that derives the extra key and the value to accumulate, both integers. */
+function keyedValues(
+  compiler: ExpressionCompiler,
+  fill: (key: VectorAddress, value: VectorAddress, rows: number) => void,
+): SideRowColumns {
+  const [key, value] = [compiler.batch.newColumn("i64"), compiler.batch.newColumn("i64")];
+  compiler.addStep((rows) => fill(key.vector, value.vector, rows));
+  return { key, present: key.vector, value: value.vector };
+}
+
 /** Encodes each row's value as a string prefixed with its location. */
 function entries(compiler: ExpressionCompiler, { argument }: SideTable, locations: LocationColumns): Column {
   const { batch } = compiler;
@@ -207,27 +217,17 @@ function doubles(compiler: ExpressionCompiler, { argument }: SideTable): Column 
 }
 
 function registers(compiler: ExpressionCompiler, side: SideTable): SideRowColumns {
-  const { batch } = compiler;
-  const column = filtered(compiler, side, groupable(compiler, compiler.compile(side.argument)));
-  const isString = column.type === "string" ? 1 : 0;
-  const [register, rank] = [batch.newColumn("i64"), batch.newColumn("i64")];
-  compiler.addStep((rows) =>
-    batch.kernels.call.rankValues(column.vector, isString, REGISTER_BITS, register.vector, rank.vector, rows),
+  const { type, vector } = filtered(compiler, side, groupable(compiler, compiler.compile(side.argument)));
+  return keyedValues(compiler, (register, rank, rows) =>
+    compiler.batch.kernels.call.rankValues(vector, Number(type === "string"), REGISTER_BITS, register, rank, rows),
   );
-  return { key: register, present: register.vector, value: rank.vector };
 }
 
-function sumParts(compiler: ExpressionCompiler, value: Column): SideRowColumns {
-  const { batch } = compiler;
-  const [key, part] = [batch.newColumn("i64"), batch.newColumn("i64")];
-  compiler.addStep((rows) => batch.kernels.call.splitDoubles(value.vector, key.vector, part.vector, rows));
-  return { key, present: key.vector, value: part.vector };
-}
+const sumParts = (compiler: ExpressionCompiler, value: Column): SideRowColumns =>
+  keyedValues(compiler, (key, part, rows) => compiler.batch.kernels.call.splitDoubles(value.vector, key, part, rows));
 
 /** `half` selects the low (0) or high (1) bits of the squares. */
-function squareParts(compiler: ExpressionCompiler, value: Column, half: number): SideRowColumns {
-  const { batch } = compiler;
-  const [key, part] = [batch.newColumn("i64"), batch.newColumn("i64")];
-  compiler.addStep((rows) => batch.kernels.call.splitSquares(value.vector, half, key.vector, part.vector, rows));
-  return { key, present: key.vector, value: part.vector };
-}
+const squareParts = (compiler: ExpressionCompiler, value: Column, half: number): SideRowColumns =>
+  keyedValues(compiler, (key, part, rows) =>
+    compiler.batch.kernels.call.splitSquares(value.vector, half, key, part, rows),
+  );

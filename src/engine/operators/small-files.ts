@@ -4,6 +4,7 @@ import { assert } from "../../base/assert.js";
 import { markBytes } from "../byte-order-mark.js";
 import type { RecordRule } from "../formats/lines/record-rule.js";
 import type { LineSplitter, RowKind, SplitText } from "../formats/steps/line-splitter.js";
+import { splitTextAt } from "../formats/steps/line-splitter.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LOAD_SLACK_BYTES } from "../kernels/layout.js";
@@ -71,7 +72,7 @@ export class SmallFiles {
       end = address + size;
       events.read(file, address);
       const { memory } = this.#kernels;
-      const text = textAt(address + markBytes(memory.bytes.subarray(address, end)), end);
+      const text = splitTextAt(address + markBytes(memory.bytes.subarray(address, end)), end);
       if (kind.records !== undefined && this.#hasFrame(text, kind.records)) {
         flush();
         events.scanAlone(file);
@@ -110,15 +111,3 @@ export class SmallFiles {
 
 /** Returns the next aligned address after `end`, leaving at least one byte in between. */
 const nextAligned = (end: Address): Address => (Math.floor(end / READ_ALIGNMENT) + 1) * READ_ALIGNMENT;
-
-const textAt = (start: Address, end: Address): SplitText => ({
-  lineStart: start,
-  searchFrom: start,
-  lastLine: 0,
-  textStart: start,
-  textEnd: end,
-  rangeStart: start,
-  rangeEnd: end,
-  isLastText: true,
-  origin: 0,
-});

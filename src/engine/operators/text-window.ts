@@ -5,6 +5,7 @@ import { inputEnded } from "../formats/steps/scan-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { LinearMemory, Region } from "../kernels/linear-memory.js";
+import { readInto } from "./read-fully.js";
 
 /** See `LineReader`, which reads to the same alignment. */
 const READ_ALIGNMENT = 64;
@@ -50,9 +51,7 @@ export class TextWindow {
     this.#memory.bytes.copyWithin(target - kept, this.address + dropped, this.address + this.length);
     if (old !== undefined && old !== region) this.#memory.release(old);
     [this.#region, this.#text] = [region, undefined];
-    let filled = 0;
-    for (let count = 1; count > 0 && filled < wanted; filled += count)
-      count = reader.read(this.#memory.bytes.subarray(target + filled, target + wanted), position + filled);
+    const filled = readInto(this.#memory.bytes.subarray(target, target + wanted), reader, position);
     if (filled < wanted && Number.isFinite(scanSize)) throw inputEnded(position + filled, scanSize);
     this.isLast = filled < length;
     [this.address, this.length, this.origin] = [target - kept, kept + filled, this.origin + dropped];

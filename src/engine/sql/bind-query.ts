@@ -36,10 +36,10 @@ import type {
   SyntaxUnion,
 } from "./parsing/syntax.js";
 import type { FieldName, JoinedList, OuterScope, Subqueries, SubqueryValues } from "./scope.js";
-import { definitionOf } from "./scope.js";
+import { definitionOf, type StatementContext } from "./scope.js";
 import { selectRows } from "./select-rows.js";
 import { RowKeys, rowPlans } from "./selects/bind-rows.js";
-import { bindSelect, type StatementContext } from "./selects/bind-select.js";
+import { bindSelect } from "./selects/bind-select.js";
 import { commonColumns } from "./selects/common-column.js";
 import { constantOf, withoutWideIntegers } from "./selects/constant-of.js";
 import { MISFIT_PART, NeedsScan, type Scan, ScannedTypes } from "./selects/element-types.js";

@@ -29,9 +29,8 @@ const FALSE = literalOf("bool", false);
 export const isBool = (expression: Expression, value: boolean): boolean =>
   isLiteral(expression) && expression.value === value;
 
-const MIRRORED: ReadonlyMap<string, string> = new Map([
-  ["eq", "eq"],
-  ["ne", "ne"],
+/** The inequalities, each with the one that holds for swapped operands. */
+export const SWAPPED: ReadonlyMap<string, string> = new Map([
   ["lt", "gt"],
   ["le", "ge"],
   ["gt", "lt"],
@@ -47,7 +46,7 @@ const NEGATED: ReadonlyMap<string, string> = new Map([
   ["ge", "lt"],
 ]);
 
-const COMMUTATIVE: ReadonlySet<string> = new Set(["add", "mul"]);
+const COMMUTATIVE: ReadonlySet<string> = new Set(["eq", "ne", "add", "mul"]);
 
 /** Orders constants last, and other operands by their canonical JSON. */
 function compareOperands(left: Expression, right: Expression): number {
@@ -59,10 +58,14 @@ export function orderOperands(expression: CallExpression): CallExpression {
   const [left, right] = expression.arguments;
   if (left === undefined || right === undefined || expression.arguments.length !== 2) return expression;
   const mirrored =
-    MIRRORED.get(expression.function) ?? (COMMUTATIVE.has(expression.function) ? expression.function : undefined);
+    SWAPPED.get(expression.function) ?? (COMMUTATIVE.has(expression.function) ? expression.function : undefined);
   if (mirrored === undefined || compareOperands(left, right) <= 0) return expression;
   return call(mirrored, expression.type, right, left);
 }
+
+/** Builds `CASE WHEN condition THEN value END`. */
+export const nullUnless = (condition: Expression, value: Expression): Expression =>
+  call("case", value.type, condition, value, literalOf(value.type, null));
 
 /** Negates an expression, pushing NOT as far inward as possible. */
 export function negated(expression: Expression): Expression {

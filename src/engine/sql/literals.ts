@@ -1,6 +1,7 @@
 /** Creates plan literals from SQL text and from values. */
 
 import type { Value } from "../../job/result.js";
+import { fitsI64 } from "../functions/scalar/cast.js";
 import { FIXED_UNITS } from "../functions/scalar/time.js";
 import type { Expression, LiteralExpression, ValueType } from "../plan.js";
 
@@ -23,8 +24,6 @@ export const literalOf = (type: ValueType, value: Value): LiteralExpression => (
   value: typeof value === "bigint" ? value.toString() : value,
 });
 
-const I64_BITS = 64;
-
 /** The largest double below all 64-bit integers. */
 const BELOW_I64 = -(2 ** 63 + 2 ** 11);
 
@@ -32,7 +31,7 @@ const BELOW_I64 = -(2 ** 63 + 2 ** 11);
 export function numberLiteral(text: string): LiteralExpression | undefined {
   if (/^-?\d+$/.test(text)) {
     const integer = BigInt(text);
-    if (BigInt.asIntN(I64_BITS, integer) === integer) return literalOf("i64", integer);
+    if (fitsI64(integer)) return literalOf("i64", integer);
     // -2^63 - 1 would round to -2^63, and so equal an integer.
     if (integer < 0n && Number(text) > BELOW_I64) return literalOf("f64", BELOW_I64);
   }
@@ -79,7 +78,7 @@ export function parseInterval(text: string): bigint | undefined {
     if (micros === undefined) return undefined;
     total += BigInt(count) * micros;
   }
-  return BigInt.asIntN(I64_BITS, total) === total ? total : undefined;
+  return fitsI64(total) ? total : undefined;
 }
 
 /** Functions that can return a value when an argument is NULL. */

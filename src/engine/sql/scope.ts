@@ -214,6 +214,15 @@ export interface Scope {
   readonly element?: SyntaxNode<"name">;
 }
 
+/** Returns the scope of a clause. By default, its expressions read one row. */
+export const scopeOf = (clause: string, aggregates = false, windows = false): Scope => ({
+  clause,
+  aggregates,
+  windows,
+  aliases: "last",
+  within: [],
+});
+
 /** The result of a single-column subquery. `values` is undefined until it has run. */
 export interface SubqueryValues {
   readonly column: FieldName;
@@ -255,13 +264,31 @@ export interface Subqueries {
   exists(query: SyntaxQuery, outer: OuterScope): Expression;
 }
 
-/** The binder's state for one SELECT. */
-export interface BindingContext {
+/** The context that all SELECTs of a statement share. */
+export interface StatementContext {
   readonly sql: string;
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** The zone for calendar functions and for timestamps without an offset, or undefined for UTC. */
   readonly zone: TimeZone | undefined;
+  readonly subqueries: Subqueries;
+  readonly budget: ExpansionBudget;
+  /** A custom table for `country()`, or undefined for the built-in one. */
+  readonly countries: string | undefined;
+  /** Absent where no rows can be scanned for the types of elements, which are then text. */
+  readonly elementTypes?: ElementTypes;
+  /** Set if a group has only the values of a name such as `items.sku`, and not the elements that they come from. */
+  readonly groupsByNames?: boolean;
+  /** See `CompileOptions`. */
+  readonly perLog?: PerLogOptions | undefined;
+  readonly arrayKeys?: ReadonlySet<string> | undefined;
+  readonly mayBeColumn?: ((name: string, searchesText?: boolean) => boolean) | undefined;
+  readonly mayHaveColumn?: ((name: string, logs: readonly SyntaxLogs[]) => boolean) | undefined;
+  readonly onAlias?: ((alias: FieldName, search: QueryError | undefined) => void) | undefined;
+}
+
+/** The binder's state for one SELECT. */
+export interface BindingContext extends StatementContext {
   readonly fields: FieldNames;
   /** See `Relation.time`. */
   readonly time?: Expression | undefined;
@@ -275,24 +302,25 @@ export interface BindingContext {
   readonly windows: BoundWindow[];
   /** Merges a window with the named window that it extends. Throws a QueryError for an unknown name. */
   windowNamed(window: SyntaxWindow): SyntaxWindow;
-  readonly subqueries: Subqueries;
-  readonly budget: ExpansionBudget;
-  /** A custom table for `country()`, or undefined for the built-in one. */
-  readonly countries: string | undefined;
-  /** Absent where no rows can be scanned for the types of elements, which are then text. */
-  readonly elementTypes?: ElementTypes;
-  /** Set if a group has only the values of a name such as `items.sku`, and not the elements that they come from. */
-  readonly groupsByNames?: boolean;
   /** The SELECT whose clauses are bound, if any. Without groups, each of them may read any column. */
   readonly select?: Pick<SyntaxSelect, "source"> & { readonly isUngrouped: boolean };
   /** The keys of GROUP BY, or the items of SELECT DISTINCT, with positions and aliases resolved. */
   readonly groupKeys?: readonly SyntaxExpression[];
   /** The operations on keys that are bound for each log, as keys are. See selects/key-operations.ts. */
   readonly impliedKeys?: readonly SyntaxExpression[];
-  /** See `CompileOptions`. */
-  readonly perLog?: PerLogOptions | undefined;
-  readonly arrayKeys?: ReadonlySet<string> | undefined;
-  readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
-  readonly mayHaveColumn?: ((name: string, logs: readonly SyntaxLogs[]) => boolean) | undefined;
-  readonly onAlias: ((alias: FieldName, search: QueryError | undefined) => void) | undefined;
 }
+
+/** Returns the context of expressions that have no aliases or named windows. `qualifiers` are in lowercase. */
+export const plainContext = (
+  statement: StatementContext,
+  fields: FieldNames,
+  qualifiers: Iterable<string> = [],
+): BindingContext => ({
+  ...statement,
+  fields,
+  qualifiers: new Set(qualifiers),
+  aliases: new Map(),
+  aggregates: [],
+  windows: [],
+  windowNamed: (window) => window,
+});

@@ -5,8 +5,7 @@ import { type InnerSources, withCorrelatedExists } from "./joins/correlated-exis
 import { type SelectRows, withCorrelatedValues } from "./joins/correlated-values.js";
 import { withSelectedUnnests } from "./joins/unnest-relation.js";
 import type { SyntaxSelect, SyntaxSource } from "./parsing/syntax.js";
-import { FieldNames } from "./scope.js";
-import type { StatementContext } from "./selects/bind-select.js";
+import { FieldNames, type StatementContext } from "./scope.js";
 import { withoutDistinctOn } from "./selects/distinct-on.js";
 import { withoutGroupingSets } from "./selects/grouping-sets.js";
 import type { Relation } from "./selects/relation.js";

@@ -21,6 +21,7 @@ import { isLiteral, literalOf } from "./literals.js";
 
 /** From this magnitude on, several integers convert to the same double. */
 const MIN_LONG = 2 ** 53;
+export const MIN_LONG_DOUBLE = literalOf("f64", MIN_LONG);
 
 /** Returns what a string is known to hold, including the contents that only the binder assigns. */
 export const holdsOf = (expression: Expression): TextContent | undefined =>
@@ -79,7 +80,7 @@ export function textAs(expression: Expression, type: ValueType): Expression | un
 
 /** Converts the numeric strings that a double may not represent to integers. The others become `otherwise`. */
 function longIntegerOr(text: Expression, otherwise: Expression): Expression {
-  const isLong = call("ge", "bool", call("abs", "f64", call("quantity", "f64", text)), literalOf("f64", MIN_LONG));
+  const isLong = call("ge", "bool", call("abs", "f64", call("quantity", "f64", text)), MIN_LONG_DOUBLE);
   return call("case", "i64", isLong, call("cast", "i64", text), otherwise);
 }
 

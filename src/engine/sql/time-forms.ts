@@ -6,8 +6,9 @@
 import type { AggregateCall, Expression, FinishPlan, QueryPlan } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
 import { call } from "./canonical.js";
-import { literalOf } from "./literals.js";
+import { isNull, literalOf } from "./literals.js";
 import type { FieldName, TimeForm } from "./scope.js";
+import { passedContentOf } from "./text-values.js";
 
 const FORMS: ReadonlyMap<string, TimeForm> = new Map([
   ["date", "date"],
@@ -44,6 +45,13 @@ export function formOf(expression: Expression, aggregates: readonly AggregateCal
   const forms = operands.filter(({ type }) => type === "timestamp").map((operand) => formOf(operand, aggregates));
   if (forms.length === 0 || forms.includes("moment")) return "moment";
   return CHOOSING.has(name) && forms.every((each) => each === "date") ? "date" : "local";
+}
+
+/** Returns what a column with this value is known to hold. A NULL column takes whatever type is needed. */
+export function traitsOf(value: Expression, aggregates: readonly AggregateCall[]): Pick<FieldName, "holds" | "form"> {
+  const holds = value.type === "string" && isNull(value) ? "nothing" : passedContentOf(value);
+  const form = formOf(value, aggregates);
+  return { ...(holds && { holds }), ...(form !== "moment" && { form }) };
 }
 
 /** Returns the arguments that identify a zone in a call. */

@@ -371,3 +371,16 @@ export class LineSplitter {
     return this.#kernels.memory.view.getUint32(this.#split + offset, true);
   }
 }
+
+/** Returns the state of a whole text that has not been split yet. */
+export const splitTextAt = (start: Address, end: Address): SplitText => ({
+  lineStart: start,
+  searchFrom: start,
+  lastLine: 0,
+  textStart: start,
+  textEnd: end,
+  rangeStart: start,
+  rangeEnd: end,
+  isLastText: true,
+  origin: 0,
+});

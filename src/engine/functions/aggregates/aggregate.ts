@@ -3,6 +3,7 @@
  * An all-zero accumulator is the identity, and its bytes do not depend on the order of updates and merges.
  */
 
+import { assert } from "../../../base/assert.js";
 import type { Value } from "../../../job/result.js";
 import type { KernelExports, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { MergeKernel } from "../../kernels/kernel-types.js";
@@ -31,3 +32,15 @@ export interface Aggregate {
   /** Returns the value as a double, with NaN for NULL. */
   number(memory: DataView, at: number, type: ValueType): number;
 }
+
+export const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "timestamp", "interval"];
+
+/** Returns the `update` of an aggregate that has an argument, and one kernel for it. */
+export const updateWith =
+  (
+    kernel: "sumValues" | "minValues" | "maxValues" | "updateFirstLocations" | "updateLastLocations",
+  ): Aggregate["update"] =>
+  (kernels, rows, argument, offset) => {
+    assert(argument !== null, "the aggregate has an argument");
+    kernels[kernel](rows.groups, rows.selection, rows.count, argument, offset);
+  };

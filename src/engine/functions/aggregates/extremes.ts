@@ -1,11 +1,10 @@
 /** `min` and `max`: {i64 value, u64 1 if there is a value}. Doubles are stored as order-preserving integers. */
 
 import type { Value } from "../../../job/result.js";
-import type { KernelExports } from "../../kernels/kernel-exports.js";
-import type { MergeKernel, UpdateKernel } from "../../kernels/kernel-types.js";
 import { doubleOfOrdered, RANK_KIND } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
+import { updateWith } from "./aggregate.js";
 import { signedNumber } from "./numbers.js";
 
 const SEEN = 8;
@@ -22,31 +21,16 @@ function decodeNumber(memory: DataView, at: number, type: ValueType): number {
   return type === "f64" ? doubleOfOrdered(memory.getBigInt64(at, true)) : signedNumber(memory, at);
 }
 
-const extreme = (
-  name: string,
-  updateKernel: (kernels: KernelExports) => UpdateKernel,
-  mergeKernel: (kernels: KernelExports) => MergeKernel,
-): Aggregate => ({
+const extreme = (name: string, update: Aggregate["update"], mergeKernel: Aggregate["mergeKernel"]): Aggregate => ({
   name,
   accumulatorBytes: 16,
   argumentTypes: ["i64", "f64", "bool", "timestamp", "interval"],
-  update(kernels, rows, argument, offset) {
-    if (argument === null) throw new Error(`Assertion failed: ${name} has an argument`);
-    updateKernel(kernels)(rows.groups, rows.selection, rows.count, argument, offset);
-  },
+  update,
   mergeKernel,
   value: decode,
   rankKind: (type) => (type === "f64" ? RANK_KIND.extremeDouble : RANK_KIND.extreme),
   number: decodeNumber,
 });
 
-export const MIN = extreme(
-  "min",
-  (kernels) => kernels.minValues,
-  (kernels) => kernels.mergeMins,
-);
-export const MAX = extreme(
-  "max",
-  (kernels) => kernels.maxValues,
-  (kernels) => kernels.mergeMaxes,
-);
+export const MIN = extreme("min", updateWith("minValues"), (kernels) => kernels.mergeMins);
+export const MAX = extreme("max", updateWith("maxValues"), (kernels) => kernels.mergeMaxes);

@@ -4,27 +4,20 @@
  */
 
 import type { Value } from "../../../job/result.js";
-import type { KernelExports } from "../../kernels/kernel-exports.js";
-import type { MergeKernel, UpdateKernel } from "../../kernels/kernel-types.js";
 import { BEST_SIDE_ROW } from "../../kernels/layout.js";
-import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
+import { EVERY_TYPE, updateWith } from "./aggregate.js";
 import { type ListedAggregate, type SideRows, sideTableKind } from "./listed-aggregate.js";
-
-const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "timestamp", "interval"];
 
 const positionAggregate = (
   name: string,
-  updateKernel: (kernels: KernelExports) => UpdateKernel,
-  mergeKernel: (kernels: KernelExports) => MergeKernel,
+  update: Aggregate["update"],
+  mergeKernel: Aggregate["mergeKernel"],
 ): Aggregate => ({
   name,
   accumulatorBytes: 32,
   argumentTypes: EVERY_TYPE,
-  update(kernels, rows, argument, offset) {
-    if (argument === null) throw new Error(`Assertion failed: ${name} has columns`);
-    updateKernel(kernels)(rows.groups, rows.selection, rows.count, argument, offset);
-  },
+  update,
   mergeKernel,
   value: (memory, at) => memory.getBigInt64(at, true),
   rankKind: () => undefined,
@@ -33,20 +26,12 @@ const positionAggregate = (
 
 const FIRSTS = sideTableKind(
   "firsts",
-  positionAggregate(
-    "first_place",
-    (kernels) => kernels.updateFirstLocations,
-    (kernels) => kernels.mergeFirstLocations,
-  ),
+  positionAggregate("first_place", updateWith("updateFirstLocations"), (kernels) => kernels.mergeFirstLocations),
   true,
 );
 const LASTS = sideTableKind(
   "lasts",
-  positionAggregate(
-    "last_place",
-    (kernels) => kernels.updateLastLocations,
-    (kernels) => kernels.mergeLastLocations,
-  ),
+  positionAggregate("last_place", updateWith("updateLastLocations"), (kernels) => kernels.mergeLastLocations),
   true,
 );
 

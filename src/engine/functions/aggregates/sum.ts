@@ -5,6 +5,7 @@
 
 import { RANK_KIND } from "../../kernels/layout.js";
 import type { Aggregate } from "./aggregate.js";
+import { updateWith } from "./aggregate.js";
 import { signedNumber, unsignedNumber } from "./numbers.js";
 
 const HIGH = 8;
@@ -14,10 +15,7 @@ export const SUM: Aggregate = {
   name: "sum",
   accumulatorBytes: 16,
   argumentTypes: ["i64", "interval"],
-  update(kernels, rows, argument, offset) {
-    if (argument === null) throw new Error("Assertion failed: sum has an argument");
-    kernels.sumValues(rows.groups, rows.selection, rows.count, argument, offset);
-  },
+  update: updateWith("sumValues"),
   mergeKernel: (kernels) => kernels.mergeSums,
   value(memory, at) {
     // Most sums fit in the low half, and every bigint operation allocates.

@@ -2,7 +2,7 @@
 
 import { ScalarError } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction } from "./define-function.js";
 
 const V4_BITS = 32;
 const V6_BITS = 128;
@@ -200,12 +200,9 @@ function withoutPort(text: string): string {
 const HOST_NAME = /^(?:\/|[^/]+\/(?=[^:]*:))/;
 
 /** The binder applies it to the address of `ip_in_network`, `ip_prefix` and `country`. Queries cannot call it. */
-export const WITHOUT_PORT: ScalarFunction = {
-  ...strictFunction("without_port", ["string"], "string", (address) =>
-    withoutPort(String(address).replace(HOST_NAME, "")),
-  ),
-  inKernels: true,
-};
+export const WITHOUT_PORT: ScalarFunction = inKernels(
+  strictFunction("without_port", ["string"], "string", (address) => withoutPort(address.replace(HOST_NAME, ""))),
+);
 
 export const ADDRESSES: readonly ScalarFunction[] = [
   documented(
@@ -215,9 +212,7 @@ export const ADDRESSES: readonly ScalarFunction[] = [
       "compare_parts('1.10.0', '1.9.2')",
       "1",
     ],
-    strictFunction("compare_parts", ["string", "string"], "i64", (left, right) =>
-      compareParts(String(left), String(right)),
-    ),
+    strictFunction("compare_parts", ["string", "string"], "i64", compareParts),
   ),
   documented(
     [
@@ -226,9 +221,7 @@ export const ADDRESSES: readonly ScalarFunction[] = [
       "ip_in_network('192.0.2.77', '192.0.2.0/24')",
       "true",
     ],
-    strictFunction("ip_in_network", ["string", "string"], "bool", (address, network) =>
-      isInNetwork(String(address), String(network)),
-    ),
+    strictFunction("ip_in_network", ["string", "string"], "bool", isInNetwork),
   ),
   documented(
     [
@@ -241,7 +234,7 @@ export const ADDRESSES: readonly ScalarFunction[] = [
       "ip_prefix",
       ["string", "i64"],
       "string",
-      (address, prefix) => prefixOf(String(address), prefix === undefined ? undefined : Number(prefix)),
+      (address, prefix?: bigint) => prefixOf(address, prefix === undefined ? undefined : Number(prefix)),
       1,
     ),
   ),

@@ -8,11 +8,11 @@ import type { Value } from "../../../job/result.js";
 import { ScalarError } from "../../errors/scalar-error.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
-
-const I64_BITS = 64;
+import { fitsI64 } from "./cast.js";
+import { exactly, kernelFunction, sameType } from "./define-function.js";
 
 function checked(result: bigint, shown: string): bigint {
-  if (BigInt.asIntN(I64_BITS, result) === result) return result;
+  if (fitsI64(result)) return result;
   throw new ScalarError("overflow", `${shown} does not fit in a 64-bit integer; cast one side to DOUBLE`);
 }
 
@@ -53,47 +53,35 @@ function operationType(name: string, [left = "i64", right = "i64"]: readonly Val
 }
 
 /** Adding 0 turns -0 into 0. Grouping does the same, so the sign of a zero must not affect a result. */
-const divide: ScalarFunction = {
-  name: "div",
-  rule: { kind: "exactly", types: ["f64", "f64"] },
-  resultType: () => "f64",
-  evaluate: ([left = null, right = null]) =>
-    typeof left === "number" && typeof right === "number" ? left / (right + 0) : null,
-  inKernels: true,
-};
+const divide: ScalarFunction = kernelFunction("div", exactly("f64", "f64"), "f64", ([left = null, right = null]) =>
+  typeof left === "number" && typeof right === "number" ? left / (right + 0) : null,
+);
 
 /** `//` on integers: rounds toward zero, and is NULL for a zero divisor. */
-const divideWhole: ScalarFunction = {
-  name: "int_div",
-  rule: { kind: "same", min: 2, max: 2 },
-  resultType: () => "i64",
-  evaluate: ([left = null, right = null]) => {
-    if (typeof left !== "bigint" || typeof right !== "bigint" || right === 0n) return null;
-    return checked(left / right, `${left} // ${right}`);
-  },
-  inKernels: true,
-};
+const divideWhole: ScalarFunction = kernelFunction("int_div", sameType(2, 2), "i64", ([left = null, right = null]) => {
+  if (typeof left !== "bigint" || typeof right !== "bigint" || right === 0n) return null;
+  return checked(left / right, `${left} // ${right}`);
+});
 
-const negate: ScalarFunction = {
-  name: "neg",
-  rule: { kind: "same", min: 1, max: 1 },
-  resultType: ([operand = "i64"]) => operand,
-  evaluate: ([operand = null]) => {
+const negate: ScalarFunction = kernelFunction(
+  "neg",
+  sameType(1, 1),
+  ([operand = "i64"]) => operand,
+  ([operand = null]) => {
     if (typeof operand === "bigint") return checked(-operand, `-(${operand})`);
     return typeof operand === "number" ? -operand : null;
   },
-  inKernels: true,
-};
+);
 
 export const ARITHMETIC: readonly ScalarFunction[] = [
   ...OPERATIONS.map(
-    (operation): ScalarFunction => ({
-      name: operation.name,
-      rule: { kind: "same", min: 2, max: 2 },
-      resultType: (types) => operationType(operation.name, types),
-      evaluate: ([left = null, right = null]) => evaluateOperation(operation, left, right),
-      inKernels: true,
-    }),
+    (operation): ScalarFunction =>
+      kernelFunction(
+        operation.name,
+        sameType(2, 2),
+        (types) => operationType(operation.name, types),
+        ([left = null, right = null]) => evaluateOperation(operation, left, right),
+      ),
   ),
   divide,
   divideWhole,

@@ -7,12 +7,12 @@ import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
 import { parseTimestamp, timestampParts } from "../../time/calendar.js";
 import type { ScalarFunction } from "../scalar-function.js";
+import { kernelFunction, sameType } from "./define-function.js";
 import { parseSpelledTime } from "./spelled-times.js";
 
-const I64_BITS = 64;
 /** The number of digits in the largest 64-bit integers. */
 const MAX_DIGITS = 19;
-const fitsI64 = (value: bigint): boolean => BigInt.asIntN(I64_BITS, value) === value;
+export const fitsI64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
 
 /** Rounds half to even, as DuckDB does for a DOUBLE. */
 function integerOf(value: number): bigint | null {
@@ -129,11 +129,10 @@ const KERNEL_CASTS: ReadonlySet<string> = new Set([
 export const isKernelCast = (from: ValueType, to: ValueType): boolean => KERNEL_CASTS.has(`${from} ${to}`);
 
 export const CASTS: readonly ScalarFunction[] = [
-  {
-    name: "cast",
-    rule: { kind: "same", min: 1, max: 1 },
-    resultType: ([operand = "string"]) => operand,
-    evaluate: ([value = null], types) => castValue(value, types.arguments[0] ?? types.result, types.result),
-    inKernels: true,
-  },
+  kernelFunction(
+    "cast",
+    sameType(1, 1),
+    ([operand = "string"]) => operand,
+    ([value = null], types) => castValue(value, types.arguments[0] ?? types.result, types.result),
+  ),
 ];

@@ -3,15 +3,12 @@
 import type { Value } from "../../../job/result.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { compareValues } from "./compare-values.js";
+import { defineFunction, kernelFunction, sameType } from "./define-function.js";
 
-const comparison = (name: string, holds: (order: number) => boolean): ScalarFunction => ({
-  name,
-  rule: { kind: "same", min: 2, max: 2 },
-  resultType: () => "bool",
-  evaluate: ([left = null, right = null]) =>
+const comparison = (name: string, holds: (order: number) => boolean): ScalarFunction =>
+  kernelFunction(name, sameType(2, 2), "bool", ([left = null, right = null]) =>
     left === null || right === null ? null : holds(compareValues(left, right)),
-  inKernels: true,
-});
+  );
 
 /** `in(x, a, b, …)` is true if x equals a candidate, otherwise NULL if x or any candidate is NULL, otherwise false. */
 function isIn([subject = null, ...candidates]: readonly Value[]): Value {
@@ -31,19 +28,8 @@ export const COMPARISONS: readonly ScalarFunction[] = [
   comparison("le", (order) => order <= 0),
   comparison("gt", (order) => order > 0),
   comparison("ge", (order) => order >= 0),
-  {
-    name: "is_distinct",
-    rule: { kind: "same", min: 2, max: 2 },
-    resultType: () => "bool",
-    evaluate: ([left = null, right = null]) =>
-      left === null || right === null ? left !== right : compareValues(left, right) !== 0,
-    inKernels: false,
-  },
-  {
-    name: "in",
-    rule: { kind: "same", min: 2, max: Number.POSITIVE_INFINITY },
-    resultType: () => "bool",
-    evaluate: isIn,
-    inKernels: true,
-  },
+  defineFunction("is_distinct", sameType(2, 2), "bool", ([left = null, right = null]) =>
+    left === null || right === null ? left !== right : compareValues(left, right) !== 0,
+  ),
+  kernelFunction("in", sameType(2), "bool", isIn),
 ];

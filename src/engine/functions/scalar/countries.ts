@@ -5,7 +5,7 @@ import { builtFile } from "../../../base/package-root.js";
 import { CountryTable } from "../../countries/country-table.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { wordsOfAddress } from "./addresses.js";
-import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction, stringFunction } from "./define-function.js";
 
 /** Caches the most recent table. A query uses only one. */
 let last: { readonly stored: string | undefined; readonly table: CountryTable } | undefined;
@@ -32,14 +32,13 @@ export const COUNTRIES: readonly ScalarFunction[] = [
       "country('8.8.8.8')",
       "US",
     ],
-    { ...stringFunction("country", "string", (address) => countryOf(address, countryTable())), inKernels: true },
+    inKernels(stringFunction("country", "string", (address) => countryOf(address, countryTable()))),
   ),
 ];
 
 /** `country` with a custom table in base64. The binder generates it for `--countries`, and queries cannot call it. */
-export const COUNTRY_IN: ScalarFunction = {
-  ...strictFunction("country_in", ["string", "string"], "string", (address, stored) =>
-    countryOf(String(address), countryTable(String(stored))),
+export const COUNTRY_IN: ScalarFunction = inKernels(
+  strictFunction("country_in", ["string", "string"], "string", (address, stored) =>
+    countryOf(address, countryTable(stored)),
   ),
-  inKernels: true,
-};
+);

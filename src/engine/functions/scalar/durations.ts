@@ -1,16 +1,10 @@
 /** The internal functions for intervals as text, calendar months and times of day. */
 
 import { ScalarError } from "../../errors/scalar-error.js";
-import {
-  dateOfDays,
-  dayOfMicros,
-  daysOfDate,
-  MICROS_PER_DAY,
-  parseTimestamp,
-  timestampParts,
-} from "../../time/calendar.js";
+import { MICROS_PER_DAY, parseTimestamp, timestampParts } from "../../time/calendar.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { strictFunction, stringFunction } from "./define-function.js";
+import { shiftMonths } from "./time-differences.js";
 
 function clockText(micros: bigint): string {
   const { time, fraction } = timestampParts(micros);
@@ -30,22 +24,15 @@ export function timeOfDay(text: string): string | null {
   return micros === undefined || text.trim() === "" ? null : clockText(micros);
 }
 
-/** A day that the new month lacks becomes its last day. Throws a ScalarError on overflow. */
+/** Throws a ScalarError on overflow. */
 export function addMonths(micros: bigint, months: number): bigint {
-  const days = dayOfMicros(micros);
-  const { year, month, day } = dateOfDays(days);
-  const startOf = (index: number): number =>
-    daysOfDate({ year: Math.floor(index / 12), month: index - 12 * Math.floor(index / 12) + 1, day: 1 });
-  const index = year * 12 + month - 1 + months;
-  const shifted = micros + BigInt(Math.min(startOf(index) + day, startOf(index + 1)) - 1 - days) * MICROS_PER_DAY;
+  const shifted = shiftMonths(micros, months);
   if (BigInt.asIntN(64, shifted) === shifted) return shifted;
   throw new ScalarError("overflow", `adding ${months} months is out of range`);
 }
 
 export const DURATIONS: readonly ScalarFunction[] = [
-  strictFunction("interval_text", ["interval"], "string", (micros) => intervalText(BigInt(micros))),
-  strictFunction("add_months", ["timestamp", "i64"], "timestamp", (time, months) =>
-    addMonths(BigInt(time), Number(months)),
-  ),
+  strictFunction("interval_text", ["interval"], "string", intervalText),
+  strictFunction("add_months", ["timestamp", "i64"], "timestamp", (time, months) => addMonths(time, Number(months))),
   stringFunction("time_of_day", "string", timeOfDay),
 ];

@@ -1,9 +1,10 @@
 /** Encodings and digests: hexadecimal, Base64, percent-encoding, hashes and byte units. */
 
 import { hash } from "node:crypto";
+import { orElse } from "../../../base/or-else.js";
 import { sensitiveKindsOf } from "../../kernels/masking/masker.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { documented, inKernels, kernelFunction, sameType, strictFunction, stringFunction } from "./define-function.js";
 import { DECODE_ESCAPES } from "./escapes.js";
 import { JSON_EXTRACT_STRING } from "./json.js";
 
@@ -41,15 +42,8 @@ function readableBytes(count: bigint, step: bigint, units: readonly string[]): s
 }
 
 /** Leaves invalid escape sequences as they are. */
-function decodeUrl(text: string): string {
-  return text.replace(/(?:%[0-9a-f]{2})+/gi, (encoded) => {
-    try {
-      return decodeURIComponent(encoded);
-    } catch {
-      return encoded;
-    }
-  });
-}
+const decodeUrl = (text: string): string =>
+  text.replace(/(?:%[0-9a-f]{2})+/gi, (encoded) => orElse(() => decodeURIComponent(encoded), encoded));
 
 /** `encodeURIComponent` leaves some punctuation unescaped, and throws on unpaired surrogates. */
 const encodeUrl = (text: string): string =>
@@ -74,7 +68,7 @@ export const ENCODINGS: readonly ScalarFunction[] = [
       "sensitive_kinds('ann@example.com password=x')",
       "secrets,emails",
     ],
-    { ...stringFunction("sensitive_kinds", "string", sensitiveKindsOf), inKernels: true },
+    inKernels(stringFunction("sensitive_kinds", "string", sensitiveKindsOf)),
   ),
   digest("md5", "900150983cd24fb0d6963f7d28e17f72"),
   digest("sha1", "a9993e364706816aba3e25717850c26c9cd0d89d"),
@@ -86,14 +80,9 @@ export const ENCODINGS: readonly ScalarFunction[] = [
       "hash('ada') % 10",
       "5",
     ],
-    {
-      name: "hash",
-      rule: { kind: "same", min: 1, max: 1, among: ["string"] },
-      resultType: () => "i64",
-      evaluate: ([text = null]) =>
-        text === null ? null : BigInt(`0x${hash("md5", String(text), "hex").slice(0, HASH_DIGITS)}`),
-      inKernels: true,
-    },
+    kernelFunction("hash", sameType(1, 1, ["string"]), "i64", ([text = null]) =>
+      text === null ? null : BigInt(`0x${hash("md5", String(text), "hex").slice(0, HASH_DIGITS)}`),
+    ),
   ),
   documented(
     ["hex(text)", "Encodes a string in hexadecimal.", "hex('abc')", "616263"],
@@ -108,8 +97,7 @@ export const ENCODINGS: readonly ScalarFunction[] = [
   documented(
     ["to_base(number, base)", "Formats an integer in a base from 2 to 36.", "to_base(255, 16)", "FF"],
     strictFunction("to_base", ["i64", "i64"], "string", (number, base) => {
-      const [value, radix] = [BigInt(number), Number(base)];
-      return radix >= 2 && radix <= 36 && value >= 0n ? value.toString(radix).toUpperCase() : null;
+      return base >= 2n && base <= 36n && number >= 0n ? number.toString(Number(base)).toUpperCase() : null;
     }),
   ),
   documented(
@@ -127,15 +115,15 @@ export const ENCODINGS: readonly ScalarFunction[] = [
     ["url_encode(text)", "Percent-encodes a string.", "url_encode('a b/c')", "a%20b%2Fc"],
     stringFunction("url_encode", "string", encodeUrl),
   ),
-  documented(["url_decode(text)", "Decodes a percent-encoded string.", "url_decode('a%20b%2Fc')", "a b/c"], {
-    ...stringFunction("url_decode", "string", decodeUrl),
-    inKernels: true,
-  }),
+  documented(
+    ["url_decode(text)", "Decodes a percent-encoded string.", "url_decode('a%20b%2Fc')", "a b/c"],
+    inKernels(stringFunction("url_decode", "string", decodeUrl)),
+  ),
   DECODE_ESCAPES,
   JSON_EXTRACT_STRING,
   documented(
     ["format_bytes(count)", "Formats a byte count in binary units.", "format_bytes(1536000)", "1.4 MiB"],
-    strictFunction("format_bytes", ["i64"], "string", (count) => readableBytes(BigInt(count), 1024n, BINARY_UNITS)),
+    strictFunction("format_bytes", ["i64"], "string", (count) => readableBytes(count, 1024n, BINARY_UNITS)),
     "formatreadablesize",
   ),
   documented(
@@ -146,7 +134,7 @@ export const ENCODINGS: readonly ScalarFunction[] = [
       "1.5 MB",
     ],
     strictFunction("formatreadabledecimalsize", ["i64"], "string", (count) =>
-      readableBytes(BigInt(count), 1000n, DECIMAL_UNITS),
+      readableBytes(count, 1000n, DECIMAL_UNITS),
     ),
   ),
 ];

@@ -1,7 +1,7 @@
 /** Decodes the escapes that loggers write. This is the reference implementation for assembly/escapes.ts. */
 
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, stringFunction } from "./define-function.js";
+import { documented, inKernels, stringFunction } from "./define-function.js";
 
 const CONTROLS: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" };
 /** The characters that have an escape of two characters. */
@@ -34,5 +34,5 @@ export const DECODE_ESCAPES: ScalarFunction = documented(
     String.raw`decode_escapes('caf\u00e9')`,
     "café",
   ],
-  { ...stringFunction("decode_escapes", "string", decodeEscapes), inKernels: true },
+  inKernels(stringFunction("decode_escapes", "string", decodeEscapes)),
 );

@@ -117,9 +117,7 @@ export const JSON_EXTRACT_STRING: ScalarFunction = documented(
     `json_extract_string('{"ids":[7,8]}', '$.ids[1]')`,
     "8",
   ],
-  strictFunction("json_extract_string", ["string", "string"], "string", (json, path) =>
-    extract(String(json), String(path), true),
-  ),
+  strictFunction("json_extract_string", ["string", "string"], "string", (json, path) => extract(json, path, true)),
   "json_extract_path_text",
 );
 
@@ -130,7 +128,5 @@ export const JSON_EXTRACT: ScalarFunction = documented(
     `json_extract('{"ids":[7]}', 'ids')`,
     "[7]",
   ],
-  strictFunction("json_extract", ["string", "string"], "string", (json, path) =>
-    extract(String(json), String(path), false),
-  ),
+  strictFunction("json_extract", ["string", "string"], "string", (json, path) => extract(json, path, false)),
 );

@@ -31,7 +31,7 @@ export const LETTER_CASE: readonly ScalarFunction[] = [
   inKernels(stringFunction("unicode_upper", "string", simpleUpper)),
   inKernels(
     strictFunction("unicode_ilike", ["string", "string"], "bool", (text, pattern) =>
-      matchesLike(simpleLower(String(text)), simpleLower(String(pattern))),
+      matchesLike(simpleLower(text), simpleLower(pattern)),
     ),
   ),
 ];

@@ -21,9 +21,7 @@ export const TEXT_LISTS: readonly ScalarFunction[] = [
   documented(
     ["string_split(text, separator)", "The parts of a string.", "string_split('a,b', ',')[2]", "b"],
     strictFunction("string_split", ["string", "string"], "string", (text, separator) =>
-      JSON.stringify(
-        separator === "" ? (text === "" ? [""] : [...String(text)]) : String(text).split(String(separator)),
-      ),
+      JSON.stringify(separator === "" ? (text === "" ? [""] : [...text]) : text.split(separator)),
     ),
     ...["split", "str_split", "string_to_array"],
   ),
@@ -33,7 +31,7 @@ export const TEXT_LISTS: readonly ScalarFunction[] = [
       "regexp_extract_all",
       ["string", "string", "i64"],
       "string",
-      (text, pattern, group = 0n) => JSON.stringify(extractGroups(String(text), String(pattern), Number(group))),
+      (text, pattern, group = 0n) => JSON.stringify(extractGroups(text, pattern, Number(group))),
       2,
     ),
   ),
@@ -61,8 +59,8 @@ export const LISTS: readonly ScalarFunction[] = [
   documented(
     ["array_to_string(list, separator)", "Joins the non-NULL elements.", "array_to_string([7, 8], '-')", "7-8"],
     strictFunction("array_to_string", ["string", "string"], "string", (list, separator) => {
-      const texts = elementTexts(String(list));
-      return texts.length === 0 && itemsOf(asList(String(list))).length > 0 ? null : texts.join(String(separator));
+      const texts = elementTexts(list);
+      return texts.length === 0 && itemsOf(asList(list)).length > 0 ? null : texts.join(separator);
     }),
   ),
   documented(

@@ -20,6 +20,7 @@ import { CELL_BYTES, type ConstantColumn } from "../../constant-table.js";
 import { doubleOfOrdered } from "../../kernels/layout.js";
 import type { LiteralExpression, ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
+import { exactly, kernelFunction, sameType } from "./define-function.js";
 
 export const LOOKUP_HEADER_BYTES = 8;
 
@@ -91,31 +92,19 @@ const MAX_CACHED = 256;
 const MAX_CACHED_CHARACTERS = 64 * 2 ** 20;
 
 function tableOf(text: string, types: readonly ValueType[]): DecodedTable {
-  let tables = cache.get(text);
-  if (tables === undefined) {
+  const tables = getOrCreate(cache, text, () => {
     const characters = [...cache.keys()].reduce((sum, { length }) => sum + length, 0);
     if (cache.size >= MAX_CACHED || characters > MAX_CACHED_CHARACTERS) cache.clear();
-    tables = new Map();
-    cache.set(text, tables);
-  }
+    return new Map();
+  });
   return getOrCreate(tables, types.join(), () => new DecodedTable(text));
 }
 
 export const LOOKUPS: readonly ScalarFunction[] = [
-  {
-    name: "lookup",
-    rule: { kind: "same", min: 2, max: Number.POSITIVE_INFINITY },
-    resultType: () => "i64",
-    evaluate: ([text, ...keys], { arguments: [, ...types] }) =>
-      typeof text !== "string" || keys.includes(null) ? null : tableOf(text, types).find(keys, types),
-    inKernels: true,
-  },
-  {
-    name: "lookup_value",
-    rule: { kind: "exactly", types: ["string", "i64"] },
-    resultType: () => "string",
-    evaluate: ([text, number], { result }) =>
-      typeof text === "string" && typeof number === "bigint" ? tableOf(text, []).value(Number(number), result) : null,
-    inKernels: true,
-  },
+  kernelFunction("lookup", sameType(2), "i64", ([text, ...keys], { arguments: [, ...types] }) =>
+    typeof text !== "string" || keys.includes(null) ? null : tableOf(text, types).find(keys, types),
+  ),
+  kernelFunction("lookup_value", exactly("string", "i64"), "string", ([text, number], { result }) =>
+    typeof text === "string" && typeof number === "bigint" ? tableOf(text, []).value(Number(number), result) : null,
+  ),
 ];

@@ -3,7 +3,7 @@
 import type { Value } from "../../../job/result.js";
 import { ScalarError } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, inKernels, strictFunction } from "./define-function.js";
+import { documented, inKernels, kernelFunction, sameType, strictFunction } from "./define-function.js";
 
 /** The decimal exponent of the largest double. */
 const MAX_DIGITS = 308;
@@ -74,24 +74,21 @@ const onNumber = (
 ): ScalarFunction =>
   documented(
     [`${name}(x)`, description, `${name}(${example})`, value],
-    strictFunction(name, ["f64"], "f64", (number) => numberOrNull(compute(Number(number)), Number.isNaN(number))),
+    strictFunction(name, ["f64"], "f64", (number) => numberOrNull(compute(number), Number.isNaN(number))),
     ...synonyms,
   );
 
-const MIN_I64 = -(2n ** 63n);
-
-const absolute: ScalarFunction = {
-  name: "abs",
-  rule: { kind: "same", min: 1, max: 1, among: ["i64", "f64"] },
-  resultType: ([operand = "i64"]) => operand,
-  evaluate: ([value = null]) => {
+const absolute: ScalarFunction = kernelFunction(
+  "abs",
+  sameType(1, 1, ["i64", "f64"]),
+  ([operand = "i64"]) => operand,
+  ([value = null]) => {
     if (typeof value === "number") return Math.abs(value);
     if (typeof value !== "bigint") return null;
-    if (value === MIN_I64) throw new ScalarError("overflow", `abs(${value}) does not fit in a 64-bit integer`);
+    if (value === -(2n ** 63n)) throw new ScalarError("overflow", `abs(${value}) does not fit in a 64-bit integer`);
     return value < 0n ? -value : value;
   },
-  inKernels: true,
-};
+);
 
 const logarithm = (value: number): number => (value > 0 ? Math.log10(value) : Number.NaN);
 
@@ -115,7 +112,7 @@ const TRIGONOMETRY: readonly ScalarFunction[] = [
   onNumber("atan", "The arctangent, in radians.", ["0", "0"], Math.atan),
   documented(
     ["atan2(y, x)", "The angle of the point (x, y), in radians.", "degrees(atan2(1, 1))", "45"],
-    strictFunction("atan2", ["f64", "f64"], "f64", (y, x) => Math.atan2(Number(y) + 0, Number(x) + 0) + 0),
+    strictFunction("atan2", ["f64", "f64"], "f64", (y, x) => Math.atan2(y + 0, x + 0) + 0),
   ),
   onNumber("sinh", "The hyperbolic sine.", ["0", "0"], Math.sinh),
   onNumber("cosh", "The hyperbolic cosine.", ["0", "1"], Math.cosh),
@@ -144,21 +141,17 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
       "2.35",
     ],
     inKernels(
-      strictFunction("round", ["f64", "i64"], "f64", (value, digits = 0n) => roundTo(Number(value), Number(digits)), 1),
+      strictFunction("round", ["f64", "i64"], "f64", (value, digits = 0n) => roundTo(value, Number(digits)), 1),
     ),
   ),
-  {
-    ...strictFunction("round_integer", ["i64", "i64"], "i64", (value, digits) =>
-      roundInteger(BigInt(value), BigInt(digits)),
-    ),
-  },
+  strictFunction("round_integer", ["i64", "i64"], "i64", roundInteger),
   onNumber("even", "Rounds away from zero to an even number.", ["2.1", "4"], (value) => {
     const whole = Math.ceil(Math.abs(value));
     return Math.sign(value) * (whole % 2 === 0 ? whole : whole + 1);
   }),
   documented(
     ["sign(x)", "The sign: -1, 0 or 1.", "sign(-2.5)", "-1"],
-    strictFunction("sign", ["f64"], "i64", (value) => BigInt(Math.sign(Number(value)) || 0)),
+    strictFunction("sign", ["f64"], "i64", (value) => BigInt(Math.sign(value) || 0)),
   ),
   onNumber("sqrt", "The square root. NULL for a negative number.", ["16", "4"], Math.sqrt),
   onNumber("cbrt", "The cube root.", ["27", "3"], Math.cbrt),
@@ -166,7 +159,7 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
   documented(
     ["power(x, y)", "x to the power of y.", "power(2, 10)", "1024"],
     strictFunction("power", ["f64", "f64"], "f64", (base, exponent) =>
-      numberOrNull((Number(base) + 0) ** Number(exponent), Number.isNaN(base) || Number.isNaN(exponent)),
+      numberOrNull((base + 0) ** exponent, Number.isNaN(base) || Number.isNaN(exponent)),
     ),
     "pow",
   ),
@@ -181,9 +174,9 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
       "log",
       ["f64", "f64"],
       "f64",
-      (first, second) =>
+      (first, second?: number) =>
         numberOrNull(
-          second === undefined ? logarithm(Number(first)) : logarithmTo(Number(first), Number(second)),
+          second === undefined ? logarithm(first) : logarithmTo(first, second),
           Number.isNaN(first) || Number.isNaN(second),
         ),
       1,
@@ -191,19 +184,17 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
   ),
   documented(
     ["gcd(a, b)", "The greatest common divisor.", "gcd(12, 18)", "6"],
-    strictFunction("gcd", ["i64", "i64"], "i64", (left, right) =>
-      checked("gcd", greatestCommonDivisor(BigInt(left), BigInt(right))),
-    ),
+    strictFunction("gcd", ["i64", "i64"], "i64", (left, right) => checked("gcd", greatestCommonDivisor(left, right))),
     "greatest_common_divisor",
   ),
   documented(
     ["lcm(a, b)", "The least common multiple.", "lcm(4, 6)", "12"],
-    strictFunction("lcm", ["i64", "i64"], "i64", (left, right) => leastCommonMultiple(BigInt(left), BigInt(right))),
+    strictFunction("lcm", ["i64", "i64"], "i64", leastCommonMultiple),
     "least_common_multiple",
   ),
   documented(
     ["factorial(n)", "The factorial, for n up to 20.", "factorial(5)", "120"],
-    strictFunction("factorial", ["i64"], "i64", (count) => factorial(BigInt(count))),
+    strictFunction("factorial", ["i64"], "i64", factorial),
   ),
   documented(
     ["isnan(x)", "Whether x is NaN.", "isnan(0 / 0)", "true"],
@@ -211,7 +202,7 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
   ),
   documented(
     ["isinf(x)", "Whether x is infinite.", "isinf(1 / 0)", "true"],
-    strictFunction("isinf", ["f64"], "bool", (value) => Math.abs(Number(value)) === Number.POSITIVE_INFINITY),
+    strictFunction("isinf", ["f64"], "bool", (value) => Math.abs(value) === Number.POSITIVE_INFINITY),
   ),
   documented(
     ["isfinite(x)", "Whether x is neither NaN nor infinite.", "isfinite(1 / 0)", "false"],

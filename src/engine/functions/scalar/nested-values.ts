@@ -64,8 +64,8 @@ function valuesAt(json: string, path: string, flattens: boolean): readonly strin
 /** `json_leaves` returns a list, unless the text is not nested. `json_member` returns NULL, the only value, or a list of several. */
 const pathFunction = (name: "json_leaves" | "json_member"): ScalarFunction =>
   strictFunction(name, ["string", "string"], "string", (text, path) => {
-    if (!(path === "" ? isArray : isNested)(String(text))) return null;
-    const values = valuesAt(String(text), String(path), name === "json_leaves");
+    if (!(path === "" ? isArray : isNested)(text)) return null;
+    const values = valuesAt(text, path, name === "json_leaves");
     return name === "json_member" && values.length < 2 ? (values[0] ?? null) : `[${values.join()}]`;
   });
 
@@ -87,8 +87,8 @@ const HAS_ELEMENT: ScalarFunction = {
 
 /** NULL unless the value's kind is in a range. A scan reports those, so the call must not count as one that cannot fail. */
 const CHECKED = strictFunction("json_checked", ["string", "i64", "i64"], "string", (json, lowest, highest) => {
-  const kind = kindOf(String(json)) ?? 0n;
-  return kind >= BigInt(lowest) && kind <= BigInt(highest) ? json : null;
+  const kind = kindOf(json) ?? 0n;
+  return kind >= lowest && kind <= highest ? json : null;
 });
 
 export const NESTED_VALUES: readonly ScalarFunction[] = [

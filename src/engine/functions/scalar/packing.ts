@@ -7,6 +7,7 @@ import type { Value } from "../../../job/result.js";
 import { PartialError } from "../../errors/partial-error.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
+import { defineFunction, exactly, kernelFunction, sameType } from "./define-function.js";
 
 export type Cell = string | boolean | null;
 
@@ -45,19 +46,8 @@ function cellsOf(text: string): readonly Cell[] {
 }
 
 export const PACKING: readonly ScalarFunction[] = [
-  {
-    name: "pack",
-    rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY },
-    resultType: () => "string",
-    evaluate: packed,
-    inKernels: true,
-  },
-  {
-    name: "unpack",
-    rule: { kind: "exactly", types: ["string", "i64"] },
-    resultType: () => "string",
-    evaluate: ([text = null, index = null], { result }) =>
-      typeof text === "string" ? valueOfCell(cellsOf(text)[Number(index)] ?? null, result) : null,
-    inKernels: false,
-  },
+  kernelFunction("pack", sameType(1), "string", packed),
+  defineFunction("unpack", exactly("string", "i64"), "string", ([text = null, index = null], { result }) =>
+    typeof text === "string" ? valueOfCell(cellsOf(text)[Number(index)] ?? null, result) : null,
+  ),
 ];

@@ -3,7 +3,7 @@
 import { withText } from "../../batches/scratch.js";
 import { MAX_PATTERN_BYTES } from "../../kernels/kernel-constants.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { stringFunction } from "./define-function.js";
+import { inKernels, stringFunction } from "./define-function.js";
 
 /** The kernel cuts a pattern after it has written it. */
 const TARGET_BYTES = 3 * MAX_PATTERN_BYTES;
@@ -15,9 +15,8 @@ export const maskMessage = (message: string): string =>
   );
 
 /** Computes the `_pattern` of a line that does not parse. Queries cannot call it. */
-export const PATTERN_OF: ScalarFunction = {
-  ...stringFunction("pattern_of", "string", (text) =>
+export const PATTERN_OF: ScalarFunction = inKernels(
+  stringFunction("pattern_of", "string", (text) =>
     Buffer.from(maskMessage(Buffer.from(text).toString("latin1")), "latin1").toString(),
   ),
-  inKernels: true,
-};
+);

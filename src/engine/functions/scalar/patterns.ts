@@ -2,7 +2,7 @@
 
 import { extractGroup, matchesPattern, replaceMatches } from "../../regex/compiled-pattern.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction, stringFunction } from "./define-function.js";
 
 /** The options that are also inline flags. The binder prepends them to the pattern. */
 export const PATTERN_OPTIONS = "is";
@@ -15,12 +15,7 @@ export const PATTERNS: readonly ScalarFunction[] = [
       "regexp_matches('/cart/17', '[0-9]+')",
       "true",
     ],
-    {
-      ...strictFunction("regexp_matches", ["string", "string"], "bool", (text, pattern) =>
-        matchesPattern(String(text), String(pattern)),
-      ),
-      inKernels: true,
-    },
+    inKernels(strictFunction("regexp_matches", ["string", "string"], "bool", matchesPattern)),
   ),
   documented(
     [
@@ -33,7 +28,7 @@ export const PATTERNS: readonly ScalarFunction[] = [
       "regexp_extract",
       ["string", "string", "i64"],
       "string",
-      (text, pattern, group = 0n) => extractGroup(String(text), String(pattern), Number(group)),
+      (text, pattern, group = 0n) => extractGroup(text, pattern, Number(group)),
       2,
     ),
   ),
@@ -48,8 +43,7 @@ export const PATTERNS: readonly ScalarFunction[] = [
       "regexp_replace",
       ["string", "string", "string", "string"],
       "string",
-      (text, pattern, replacement, options = "") =>
-        replaceMatches(String(text), String(pattern), String(replacement), String(options).includes("g")),
+      (text, pattern, replacement, options = "") => replaceMatches(text, pattern, replacement, options.includes("g")),
       3,
     ),
   ),

@@ -4,6 +4,7 @@
  */
 
 import type { ScalarFunction } from "../scalar-function.js";
+import { stringFunction } from "./define-function.js";
 
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 /** Go's notation, with days. Accepts both the micro sign and the Greek letter mu. */
@@ -85,10 +86,4 @@ export function quantityOf(input: string): number | null {
   return number !== null && Number.isFinite(number) ? number : null;
 }
 
-export const QUANTITY: ScalarFunction = {
-  name: "quantity",
-  rule: { kind: "exactly", types: ["string"] },
-  resultType: () => "f64",
-  evaluate: ([text = null]) => (typeof text === "string" ? quantityOf(text) : null),
-  inKernels: false,
-};
+export const QUANTITY: ScalarFunction = stringFunction("quantity", "f64", quantityOf);

@@ -3,7 +3,7 @@
 import type { Value } from "../../../job/result.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { documented, inKernels, kernelFunction, sameType, strictFunction, stringFunction } from "./define-function.js";
 
 /** Returns whether a string contains surrogate pairs. */
 const hasPairs = (text: string): boolean => /[\ud800-\udfff]/.test(text);
@@ -72,12 +72,9 @@ const trimming = (
   example: string,
   value: string,
 ): ScalarFunction => {
-  const trim = trimmer(atStart, atEnd);
-  const compute = (text: Value, characters?: Value): Value =>
-    trim(String(text), characters === undefined ? undefined : String(characters));
   return documented(
     [`${name}(text [, characters])`, `Removes spaces, or any of the given characters, ${where}.`, example, value],
-    strictFunction(name, ["string", "string"], "string", compute, 1),
+    strictFunction(name, ["string", "string"], "string", trimmer(atStart, atEnd), 1),
   );
 };
 
@@ -128,20 +125,15 @@ function replace(text: string, search: string, replacement: string): string {
 }
 
 export const TEXT_PARTS: readonly ScalarFunction[] = [
-  {
-    name: "join",
-    rule: { kind: "same", min: 2, max: 2 },
-    resultType: () => "string",
-    evaluate: (values) => (values.includes(null) ? null : concatenate("||", values)),
-    inKernels: true,
-  },
-  documented(["concat(a, b, …)", "Concatenates values as strings, skipping NULLs.", "concat('/cart/', 7)", "/cart/7"], {
-    name: "concat",
-    rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY, among: ["string"] },
-    resultType: () => "string",
-    evaluate: (values) => concatenate("concat", values),
-    inKernels: true,
-  }),
+  kernelFunction("join", sameType(2, 2), "string", (values) =>
+    values.includes(null) ? null : concatenate("||", values),
+  ),
+  documented(
+    ["concat(a, b, …)", "Concatenates values as strings, skipping NULLs.", "concat('/cart/', 7)", "/cart/7"],
+    kernelFunction("concat", sameType(1, Number.POSITIVE_INFINITY, ["string"]), "string", (values) =>
+      concatenate("concat", values),
+    ),
+  ),
   documented(
     [
       "substring(text, start [, length])",
@@ -153,7 +145,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
       "substring",
       ["string", "i64", "i64"],
       "string",
-      (text, start, length = BigInt(Number.MAX_SAFE_INTEGER)) => substring(String(text), Number(start), Number(length)),
+      (text, start, length = BigInt(Number.MAX_SAFE_INTEGER)) => substring(text, Number(start), Number(length)),
       2,
     ),
     "substr",
@@ -165,7 +157,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
       "left('abcd', 3)",
       "abc",
     ],
-    strictFunction("left", ["string", "i64"], "string", (text, count) => left(String(text), Number(count))),
+    strictFunction("left", ["string", "i64"], "string", (text, count) => left(text, Number(count))),
   ),
   documented(
     [
@@ -174,7 +166,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
       "right('abcd', 3)",
       "bcd",
     ],
-    strictFunction("right", ["string", "i64"], "string", (text, count) => right(String(text), Number(count))),
+    strictFunction("right", ["string", "i64"], "string", (text, count) => right(text, Number(count))),
   ),
   documented(
     [
@@ -184,7 +176,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
       "b",
     ],
     strictFunction("split_part", ["string", "string", "i64"], "string", (text, separator, number) =>
-      splitPart(String(text), String(separator), Number(number)),
+      splitPart(text, separator, Number(number)),
     ),
   ),
   documented(
@@ -194,9 +186,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
       "replace('a-b-c', '-', '+')",
       "a+b+c",
     ],
-    strictFunction("replace", ["string", "string", "string"], "string", (text, part, other) =>
-      replace(String(text), String(part), String(other)),
-    ),
+    strictFunction("replace", ["string", "string", "string"], "string", replace),
   ),
   trimming("trim", true, true, "from both ends", "trim('  ok ')", "ok"),
   trimming("ltrim", true, false, "from the start", "ltrim('//a', '/')", "a"),
@@ -208,14 +198,14 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
       "strpos('/cart', 'c')",
       "2",
     ],
-    strictFunction("strpos", ["string", "string"], "i64", (text, part) => position(String(text), String(part))),
+    strictFunction("strpos", ["string", "string"], "i64", position),
     "instr",
     "position",
   ),
-  documented(["strlen(text)", "The length in bytes, as UTF-8.", "strlen('café')", "5"], {
-    ...stringFunction("strlen", "i64", (text) => BigInt(Buffer.byteLength(text))),
-    inKernels: true,
-  }),
+  documented(
+    ["strlen(text)", "The length in bytes, as UTF-8.", "strlen('café')", "5"],
+    inKernels(stringFunction("strlen", "i64", (text) => BigInt(Buffer.byteLength(text)))),
+  ),
   documented(
     ["chr(code)", "The character with a Unicode code point, or NULL if there is none.", "chr(65)", "A"],
     strictFunction("chr", ["i64"], "string", (code) => characterOf(Number(code))),
@@ -232,9 +222,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
   ),
   documented(
     ["levenshtein(a, b)", "The edit distance between two strings, in bytes.", "levenshtein('cart', 'card')", "1"],
-    strictFunction("levenshtein", ["string", "string"], "i64", (left, right) =>
-      editsBetween(String(left), String(right)),
-    ),
+    strictFunction("levenshtein", ["string", "string"], "i64", editsBetween),
     "editdist3",
   ),
 ];

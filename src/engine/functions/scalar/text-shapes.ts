@@ -2,7 +2,7 @@
 
 import { checkStringLength } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { documented, inKernels, kernelFunction, sameType, strictFunction, stringFunction } from "./define-function.js";
 import { concatenate } from "./text-parts.js";
 
 /**
@@ -26,8 +26,8 @@ const padding = (name: string, isLeft: boolean, example: string, value: string):
       value,
     ],
     strictFunction(name, ["string", "i64", "string"], "string", (text, length, fill) => {
-      const points = Array.from(String(text));
-      const added = paddingFor(points, Number(length), String(fill));
+      const points = Array.from(text);
+      const added = paddingFor(points, Number(length), fill);
       if (added === null) return null;
       const kept = points.slice(0, Math.max(0, Number(length))).join("");
       return isLeft ? added + kept : kept + added;
@@ -64,13 +64,13 @@ const fileNameOf = (path: string): string => path.slice(fileNameStart(path));
 export const TEXT_SHAPES: readonly ScalarFunction[] = [
   // Joins the list that `string_agg` collects.
   strictFunction("join_list", ["string", "string"], "string", (list, separator) =>
-    (JSON.parse(String(list)) as readonly string[]).join(String(separator)),
+    (JSON.parse(list) as readonly string[]).join(separator),
   ),
   padding("lpad", true, "lpad('7', 3, '0')", "007"),
   padding("rpad", false, "rpad('ab', 5, '.')", "ab..."),
   documented(
     ["repeat(text, count)", "Repeats a string.", "repeat('ab', 3)", "ababab"],
-    strictFunction("repeat", ["string", "i64"], "string", (text, count) => repeat(String(text), Number(count))),
+    strictFunction("repeat", ["string", "i64"], "string", (text, count) => repeat(text, Number(count))),
   ),
   documented(
     [
@@ -79,14 +79,13 @@ export const TEXT_SHAPES: readonly ScalarFunction[] = [
       "concat_ws('-', 'GET', NULL, 200)",
       "GET-200",
     ],
-    {
-      name: "concat_ws",
-      rule: { kind: "same", min: 2, max: Number.POSITIVE_INFINITY, among: ["string"] },
-      resultType: () => "string",
-      evaluate: ([separator = null, ...values]) =>
+    kernelFunction(
+      "concat_ws",
+      sameType(2, Number.POSITIVE_INFINITY, ["string"]),
+      "string",
+      ([separator = null, ...values]) =>
         separator === null ? null : concatenate("concat_ws", values, String(separator)),
-      inKernels: true,
-    },
+    ),
   ),
   documented(
     [
@@ -95,12 +94,7 @@ export const TEXT_SHAPES: readonly ScalarFunction[] = [
       "translate('1.234,5', ',.', '.')",
       "1234.5",
     ],
-    {
-      ...strictFunction("translate", ["string", "string", "string"], "string", (text, from, to) =>
-        translate(String(text), String(from), String(to)),
-      ),
-      inKernels: true,
-    },
+    inKernels(strictFunction("translate", ["string", "string", "string"], "string", translate)),
   ),
   documented(
     ["strip_accents(text)", "Removes accents from letters.", "strip_accents('café')", "cafe"],
@@ -127,7 +121,7 @@ export const TEXT_SHAPES: readonly ScalarFunction[] = [
       ["string", "bool"],
       "string",
       (path, trimsExtension = false) => {
-        const name = fileNameOf(String(path));
+        const name = fileNameOf(path);
         return trimsExtension ? name.replace(/\.[^.]*$/, "") : name;
       },
       1,

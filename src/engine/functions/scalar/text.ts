@@ -3,27 +3,13 @@
  * escape character. Case folding here is ASCII-only; sql/expressions/bind-case.ts extends it to Unicode.
  */
 
-import type { Value } from "../../../job/result.js";
-import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented } from "./define-function.js";
+import { documented, inKernels, strictFunction, stringFunction } from "./define-function.js";
 
-/** Defines a function of strings that returns NULL if an argument is NULL. */
-function onText(
-  name: string,
-  parameters: number,
-  result: ValueType,
-  compute: (subject: string, other: string) => Value,
-): ScalarFunction {
-  return {
-    name,
-    rule: { kind: "exactly", types: Array.from({ length: parameters }, (): ValueType => "string") },
-    resultType: () => result,
-    evaluate: ([subject = null, other = ""]) =>
-      typeof subject === "string" && typeof other === "string" ? compute(subject, other) : null,
-    inKernels: true,
-  };
-}
+const ofText: typeof stringFunction = (...parts) => inKernels(stringFunction(...parts));
+
+const textTest = (name: string, holds: (text: string, other: string) => boolean): ScalarFunction =>
+  inKernels(strictFunction(name, ["string", "string"], "bool", holds));
 
 function countCodePoints(text: string): bigint {
   let count = 0n;
@@ -70,16 +56,16 @@ export const hasCaseBeyondAscii = (text: string): boolean =>
   Array.from(text).some((point) => point > "\u007f" && point.toLowerCase() !== point.toUpperCase());
 
 export const TEXT: readonly ScalarFunction[] = [
-  onText("like", 2, "bool", matchesLike),
-  onText("ilike", 2, "bool", (text, pattern) => matchesLike(lowerCase(text), lowerCase(pattern))),
+  textTest("like", matchesLike),
+  textTest("ilike", (text, pattern) => matchesLike(lowerCase(text), lowerCase(pattern))),
   documented(
     ["lower(text)", "Converts to lowercase.", "lower('GET')", "get"],
-    onText("lower", 1, "string", lowerCase),
+    ofText("lower", "string", lowerCase),
     "lcase",
   ),
   documented(
     ["upper(text)", "Converts to uppercase.", "upper('get')", "GET"],
-    onText("upper", 1, "string", upperCase),
+    ofText("upper", "string", upperCase),
     "ucase",
   ),
   documented(
@@ -89,7 +75,7 @@ export const TEXT: readonly ScalarFunction[] = [
       "length('café')",
       "4",
     ],
-    onText("length", 1, "i64", countCodePoints),
+    ofText("length", "i64", countCodePoints),
     "len",
     "char_length",
     "character_length",
@@ -101,7 +87,7 @@ export const TEXT: readonly ScalarFunction[] = [
       "contains('/cart/7', 'cart')",
       "true",
     ],
-    onText("contains", 2, "bool", (text, part) => text.includes(part)),
+    textTest("contains", (text, part) => text.includes(part)),
   ),
   documented(
     [
@@ -110,12 +96,12 @@ export const TEXT: readonly ScalarFunction[] = [
       "starts_with('/cart/7', '/cart')",
       "true",
     ],
-    onText("starts_with", 2, "bool", (text, part) => text.startsWith(part)),
+    textTest("starts_with", (text, part) => text.startsWith(part)),
     "prefix",
   ),
   documented(
     ["ends_with(text, substring)", "Whether a string ends with a substring.", "ends_with('logo.png', '.png')", "true"],
-    onText("ends_with", 2, "bool", (text, part) => text.endsWith(part)),
+    textTest("ends_with", (text, part) => text.endsWith(part)),
     "suffix",
   ),
 ];

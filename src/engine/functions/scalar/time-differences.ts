@@ -18,7 +18,7 @@ import { FIXED_UNITS } from "./time.js";
 import { formatTime } from "./time-format.js";
 
 const DAYS_PER_WEEK = 7n;
-const MONTHS_OF_UNITS: ReadonlyMap<string, number> = new Map([
+export const MONTHS_OF_UNITS: ReadonlyMap<string, number> = new Map([
   ["month", 1],
   ["quarter", 3],
   ["year", 12],
@@ -42,7 +42,7 @@ function boundariesBetween(unit: string, start: bigint, end: bigint): bigint | n
 }
 
 /** Adds months, clamping the day to the end of the month. */
-function addMonths(micros: bigint, months: number): bigint {
+export function shiftMonths(micros: bigint, months: number): bigint {
   const { year, month, day } = dateOfDays(dayOfMicros(micros));
   const at = year * 12 + month - 1 + months;
   const first = { year: Math.floor(at / 12), month: (((at % 12) + 12) % 12) + 1, day: 1 };
@@ -60,7 +60,7 @@ function unitsBetween(unit: string, start: bigint, end: bigint): bigint | null {
   if (months !== undefined) {
     if (end < start) return -(unitsBetween(unit, end, start) ?? 0n);
     const apart = monthsOf(end) - monthsOf(start);
-    const whole = addMonths(start, apart) > end ? apart - 1 : apart;
+    const whole = shiftMonths(start, apart) > end ? apart - 1 : apart;
     return BigInt(Math.trunc(whole / months));
   }
   const step = unit === "week" ? DAYS_PER_WEEK * MICROS_PER_DAY : FIXED_UNITS.get(unit);
@@ -105,29 +105,13 @@ const between = (
       `${name}('hour', TIMESTAMP '2024-03-04 08:58:00', TIMESTAMP '2024-03-04 10:05:00')`,
       value,
     ],
-    inKernels(
-      strictFunction(name, ["string", "timestamp", "timestamp"], "i64", (unit, start, end) =>
-        compute(String(unit), BigInt(start), BigInt(end)),
-      ),
-    ),
+    inKernels(strictFunction(name, ["string", "timestamp", "timestamp"], "i64", compute)),
     synonym,
   );
 
 export const TIME_DIFFERENCES: readonly ScalarFunction[] = [
-  {
-    name: "date",
-    rule: { kind: "exactly", types: ["timestamp"] },
-    resultType: () => "timestamp",
-    evaluate: ([time = null]) => (typeof time === "bigint" ? floorTo(time, MICROS_PER_DAY) : null),
-    inKernels: true,
-  },
-  {
-    name: "date_text",
-    rule: { kind: "exactly", types: ["timestamp"] },
-    resultType: () => "string",
-    evaluate: ([time = null]) => (typeof time === "bigint" ? timestampParts(time).date : null),
-    inKernels: false,
-  },
+  inKernels(strictFunction("date", ["timestamp"], "timestamp", (time) => floorTo(time, MICROS_PER_DAY))),
+  strictFunction("date_text", ["timestamp"], "string", (time) => timestampParts(time).date),
   between(
     "date_diff",
     "The number of unit boundaries crossed between two timestamps.",
@@ -138,21 +122,19 @@ export const TIME_DIFFERENCES: readonly ScalarFunction[] = [
   between("date_sub", "The number of whole units between two timestamps.", "1", unitsBetween, "datesub"),
   documented(
     ["dayname(time)", "The English name of the weekday.", "dayname(TIMESTAMP '2024-03-04 08:58:30')", "Monday"],
-    strictFunction("dayname", ["timestamp"], "string", (time) => formatTime(BigInt(time), "%A")),
+    strictFunction("dayname", ["timestamp"], "string", (time) => formatTime(time, "%A")),
   ),
   documented(
     ["monthname(time)", "The English name of the month.", "monthname(TIMESTAMP '2024-03-04 08:58:30')", "March"],
-    strictFunction("monthname", ["timestamp"], "string", (time) => formatTime(BigInt(time), "%B")),
+    strictFunction("monthname", ["timestamp"], "string", (time) => formatTime(time, "%B")),
   ),
   documented(
     ["last_day(time)", "The last day of the month.", "last_day(TIMESTAMP '2024-02-04 08:58:30')", "2024-02-29"],
-    strictFunction("last_day", ["timestamp"], "timestamp", (time) => lastDay(BigInt(time))),
+    strictFunction("last_day", ["timestamp"], "timestamp", lastDay),
   ),
   documented(
     ["make_date(year, month, day)", "Builds a date. NULL if it is invalid.", "make_date(2024, 2, 29)", "2024-02-29"],
-    strictFunction("make_date", ["i64", "i64", "i64"], "timestamp", (year, month, day) =>
-      midnight(BigInt(year), BigInt(month), BigInt(day)),
-    ),
+    strictFunction("make_date", ["i64", "i64", "i64"], "timestamp", midnight),
   ),
   documented(
     [

@@ -77,12 +77,7 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       "date_part('hour', TIMESTAMP '2024-03-04 08:58:30')",
       "8",
     ],
-    {
-      ...strictFunction("date_part", ["string", "timestamp"], "i64", (part, time) =>
-        typeof time === "bigint" ? datePart(String(part), time) : null,
-      ),
-      inKernels: true,
-    },
+    inKernels(strictFunction("date_part", ["string", "timestamp"], "i64", datePart)),
     "datepart",
   ),
   documented(
@@ -92,14 +87,14 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       "time_bucket('15 minutes', TIMESTAMP '2024-03-04 08:58:30')",
       "2024-03-04T08:45:00Z",
     ],
-    {
-      ...strictFunction("time_bucket", ["interval", "timestamp"], "timestamp", (width, time) =>
-        typeof width === "bigint" && typeof time === "bigint"
-          ? floorTo(time - BUCKET_ORIGIN_MICROS, width) + BUCKET_ORIGIN_MICROS
-          : null,
+    inKernels(
+      strictFunction(
+        "time_bucket",
+        ["interval", "timestamp"],
+        "timestamp",
+        (width, time) => floorTo(time - BUCKET_ORIGIN_MICROS, width) + BUCKET_ORIGIN_MICROS,
       ),
-      inKernels: true,
-    },
+    ),
   ),
   documented(
     ["epoch(time)", "Seconds since 1970.", "epoch(TIMESTAMP '1970-01-02 00:00:00')", "86400"],
@@ -108,16 +103,20 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
   documented(
     ["epoch_ms(time)", "Milliseconds since 1970.", "epoch_ms(TIMESTAMP '1970-01-01 00:00:01.5')", "1500"],
     inKernels(
-      strictFunction("epoch_ms", ["timestamp"], "i64", (time) =>
-        // Rounds toward zero even before 1970, as DuckDB does.
-        typeof time === "bigint" ? time / 1000n : null,
+      strictFunction(
+        "epoch_ms",
+        ["timestamp"],
+        "i64",
+        (time) =>
+          // Rounds toward zero even before 1970, as DuckDB does.
+          time / 1000n,
       ),
     ),
   ),
-  documented(["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"], {
-    ...strictFunction("epoch_us", ["timestamp"], "i64", (time) => time),
-    inKernels: true,
-  }),
+  documented(
+    ["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"],
+    inKernels(strictFunction("epoch_us", ["timestamp"], "i64", (time) => time)),
+  ),
   documented(
     [
       "to_timestamp(seconds)",
@@ -125,7 +124,7 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       "to_timestamp(1.5)",
       "1970-01-01T00:00:01.5Z",
     ],
-    inKernels(strictFunction("to_timestamp", ["f64"], "timestamp", (seconds) => timeOfSeconds(Number(seconds)))),
+    inKernels(strictFunction("to_timestamp", ["f64"], "timestamp", timeOfSeconds)),
   ),
   documented(
     [
@@ -134,9 +133,7 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       "strftime(TIMESTAMP '2024-03-04 08:58:30', '%d.%m.%Y %H:%M')",
       "04.03.2024 08:58",
     ],
-    strictFunction("strftime", ["timestamp", "string"], "string", (time, format) =>
-      typeof time === "bigint" ? formatTime(time, String(format)) : null,
-    ),
+    strictFunction("strftime", ["timestamp", "string"], "string", formatTime),
   ),
   documented(
     [
@@ -145,9 +142,7 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       "strptime('04.03.2024 08:58', '%d.%m.%Y %H:%M')",
       "2024-03-04T08:58:00Z",
     ],
-    strictFunction("strptime", ["string", "string"], "timestamp", (text, format) =>
-      timeByPattern(String(text), String(format)),
-    ),
+    strictFunction("strptime", ["string", "string"], "timestamp", timeByPattern),
     "try_strptime",
   ),
 ];

@@ -1,6 +1,5 @@
 /** Units of time and `date_trunc`, in UTC. */
 
-import type { Value } from "../../../job/result.js";
 import {
   dateOfDays,
   dayOfMicros,
@@ -12,7 +11,7 @@ import {
   MICROS_PER_SECOND,
 } from "../../time/calendar.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented } from "./define-function.js";
+import { documented, inKernels, strictFunction } from "./define-function.js";
 
 /** The units that have a fixed length, in microseconds. */
 export const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
@@ -49,10 +48,6 @@ export function truncateTime(unit: string, micros: bigint): bigint | undefined {
   return first === undefined ? undefined : BigInt(daysOfDate({ year, month: first, day: 1 })) * MICROS_PER_DAY;
 }
 
-function evaluateTruncation([unit = null, moment = null]: readonly Value[]): Value {
-  return typeof unit === "string" && typeof moment === "bigint" ? (truncateTime(unit, moment) ?? null) : null;
-}
-
 export const TIME: readonly ScalarFunction[] = [
   documented(
     [
@@ -61,13 +56,14 @@ export const TIME: readonly ScalarFunction[] = [
       "date_trunc('hour', TIMESTAMP '2024-03-04 08:58:30')",
       "2024-03-04T08:00:00Z",
     ],
-    {
-      name: "date_trunc",
-      rule: { kind: "exactly", types: ["string", "timestamp"] },
-      resultType: () => "timestamp",
-      evaluate: evaluateTruncation,
-      inKernels: true,
-    },
+    inKernels(
+      strictFunction(
+        "date_trunc",
+        ["string", "timestamp"],
+        "timestamp",
+        (unit, time) => truncateTime(unit, time) ?? null,
+      ),
+    ),
     "datetrunc",
   ),
 ];

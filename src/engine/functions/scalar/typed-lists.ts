@@ -5,6 +5,7 @@ import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { castValue } from "./cast.js";
 import { compareValues } from "./compare-values.js";
+import { defineFunction, sameType } from "./define-function.js";
 import { type Cell, valueOfCell } from "./packing.js";
 
 /** One key of an aggregate's ORDER BY. */
@@ -46,21 +47,13 @@ function sortKeysOf(text: string): readonly PackedSortKey[] {
   return latest.keys;
 }
 
-const typedList = (name: string, evaluate: ScalarFunction["evaluate"]): ScalarFunction => ({
-  name,
-  rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY },
-  resultType: () => "string",
-  evaluate,
-  inKernels: false,
-});
-
 export const TYPED_LISTS: readonly ScalarFunction[] = [
   // `quantile_list(a, b, …)` is NULL if there were no values.
-  typedList("quantile_list", (values, { arguments: [type = "f64"] }) =>
+  defineFunction("quantile_list", sameType(1), "string", (values, { arguments: [type = "f64"] }) =>
     values[0] === null ? null : jsonList(values, type),
   ),
   // In `sorted_list(NULL, rows, keys)`, each row packs its sort keys and then its value. `keys` is JSON of PackedSortKey[].
-  typedList("sorted_list", ([, list = null, order], { arguments: [type = "string"] }) => {
+  defineFunction("sorted_list", sameType(1), "string", ([, list = null, order], { arguments: [type = "string"] }) => {
     if (list === null) return null;
     const keys = sortKeysOf(String(order));
     const packed = JSON.parse(`[${JSON.parse(String(list))}]`) as readonly (readonly Cell[])[];

@@ -1,7 +1,8 @@
 /** Functions on URLs as they appear in logs: absolute (`https://host/path?query`), or a path with a query string. */
 
+import { orElse } from "../../../base/or-else.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction, stringFunction } from "./define-function.js";
 
 interface UrlParts {
   /** In lowercase, or null if the URL has no host. */
@@ -37,11 +38,7 @@ function hostOf(authority: string): string | null {
 /** Decodes `%41` and `+`. If any escape is invalid, all escapes are left as they are. */
 function decoded(text: string): string {
   const spaced = text.replaceAll("+", " ");
-  try {
-    return decodeURIComponent(spaced);
-  } catch {
-    return spaced;
-  }
+  return orElse(() => decodeURIComponent(spaced), spaced);
 }
 
 /** Returns the value of the first parameter with this name: empty if it has no value, null if it is absent. */
@@ -78,12 +75,12 @@ export const URLS: readonly ScalarFunction[] = [
       "url_host('https://Example.com:8443/a')",
       "example.com",
     ],
-    { ...stringFunction("url_host", "string", urlHost), inKernels: true },
+    inKernels(stringFunction("url_host", "string", urlHost)),
   ),
-  documented(["url_path(url)", "The path, without the query string.", "url_path('/shop?item=7')", "/shop"], {
-    ...stringFunction("url_path", "string", (url) => splitUrl(url).path),
-    inKernels: true,
-  }),
+  documented(
+    ["url_path(url)", "The path, without the query string.", "url_path('/shop?item=7')", "/shop"],
+    inKernels(stringFunction("url_path", "string", (url) => splitUrl(url).path)),
+  ),
   documented(
     [
       "url_param(url, name)",
@@ -91,12 +88,7 @@ export const URLS: readonly ScalarFunction[] = [
       "url_param('/shop?item=7&q=a%20b', 'q')",
       "a b",
     ],
-    {
-      ...strictFunction("url_param", ["string", "string"], "string", (url, name) =>
-        parameterOf(String(url), String(name)),
-      ),
-      inKernels: true,
-    },
+    inKernels(strictFunction("url_param", ["string", "string"], "string", parameterOf)),
   ),
   documented(
     [
@@ -105,18 +97,14 @@ export const URLS: readonly ScalarFunction[] = [
       "url_route('/users/4711/orders/9f1c2e4d?page=2')",
       "/users/:id/orders/:id",
     ],
-    {
-      ...stringFunction("url_route", "string", (url) => splitUrl(url).path.split("/").map(routePart).join("/")),
-      inKernels: true,
-    },
+    inKernels(stringFunction("url_route", "string", (url) => splitUrl(url).path.split("/").map(routePart).join("/"))),
   ),
   documented(
     ["status_class(status)", "The class of an HTTP status code. NULL outside 100 to 599.", "status_class(404)", "4xx"],
-    {
-      ...strictFunction("status_class", ["i64"], "string", (status) =>
-        typeof status === "bigint" && status >= 100n && status < 600n ? `${status / 100n}xx` : null,
+    inKernels(
+      strictFunction("status_class", ["i64"], "string", (status) =>
+        status >= 100n && status < 600n ? `${status / 100n}xx` : null,
       ),
-      inKernels: true,
-    },
+    ),
   ),
 ];

@@ -7,6 +7,7 @@ import type { Value } from "../../../job/result.js";
 import { layoutsOfValue, orderOf, readValue } from "../../time/date-values.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { castValue } from "./cast.js";
+import { strictFunction } from "./define-function.js";
 
 function writtenTime(value: string, order: Value): Value {
   const text = Buffer.from(value.trim()).toString("latin1");
@@ -17,10 +18,9 @@ function writtenTime(value: string, order: Value): Value {
   return castValue(value, "string", "timestamp");
 }
 
-export const WRITTEN_TIME: ScalarFunction = {
-  name: "written_time",
-  rule: { kind: "exactly", types: ["string", "string"] },
-  resultType: () => "timestamp",
-  evaluate: ([text = null, order = null]) => (typeof text === "string" ? writtenTime(text, order) : null),
-  inKernels: false,
-};
+export const WRITTEN_TIME: ScalarFunction = strictFunction(
+  "written_time",
+  ["string", "string"],
+  "timestamp",
+  writtenTime,
+);

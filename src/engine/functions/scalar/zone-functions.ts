@@ -1,8 +1,11 @@
 /** Functions that convert between instants and the local time of a zone. */
 
+import type { Value } from "../../../job/result.js";
+import type { ValueType } from "../../plan.js";
 import { isoTimestamp, MICROS_PER_SECOND, timestampParts } from "../../time/calendar.js";
 import { momentOf, offsetOfMoment, offsetsOf, type ZoneOffsets } from "../../time/time-zone.js";
 import type { ScalarFunction } from "../scalar-function.js";
+import { inKernels, strictFunction } from "./define-function.js";
 
 /** Formats an instant with its offset, such as `2025-03-30T00:00:00+01:00`. */
 export function zonedText(rules: ZoneOffsets, micros: bigint): string {
@@ -14,31 +17,18 @@ export function zonedText(rules: ZoneOffsets, micros: bigint): string {
 
 const inZone = (
   name: string,
-  result: "timestamp" | "string",
-  compute: (zone: ZoneOffsets, micros: bigint) => bigint | string,
-): ScalarFunction => ({
-  name,
-  rule: { kind: "exactly", types: ["timestamp", "string", "string"] },
-  resultType: () => result,
-  evaluate: ([time = null, , rules = null]) =>
-    typeof time === "bigint" && typeof rules === "string" ? compute(offsetsOf(rules), time) : null,
-  inKernels: result === "timestamp",
-});
+  result: ValueType,
+  compute: (zone: ZoneOffsets, micros: bigint) => Value,
+): ScalarFunction =>
+  strictFunction(name, ["timestamp", "string", "string"], result, (time, _, rules) => compute(offsetsOf(rules), time));
 
 /** The zone functions take a timestamp, the name of a zone, and its rules. */
 export const TIME_ZONES: readonly ScalarFunction[] = [
-  inZone("local_time", "timestamp", (zone, micros) => micros + offsetOfMoment(zone, micros)),
-  inZone("moment_of", "timestamp", momentOf),
+  inKernels(inZone("local_time", "timestamp", (zone, micros) => micros + offsetOfMoment(zone, micros))),
+  inKernels(inZone("moment_of", "timestamp", momentOf)),
   inZone("zoned_text", "string", zonedText),
-  {
-    name: "local_text",
-    rule: { kind: "exactly", types: ["timestamp"] },
-    resultType: () => "string",
-    evaluate: ([time = null]) => {
-      if (typeof time !== "bigint") return null;
-      const { date, time: clock, fraction } = timestampParts(time);
-      return `${date}T${clock}${fraction === "" ? "" : `.${fraction}`}`;
-    },
-    inKernels: false,
-  },
+  strictFunction("local_text", ["timestamp"], "string", (time) => {
+    const { date, time: clock, fraction } = timestampParts(time);
+    return `${date}T${clock}${fraction === "" ? "" : `.${fraction}`}`;
+  }),
 ];

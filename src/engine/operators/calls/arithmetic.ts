@@ -26,14 +26,14 @@ export function calculate(
 ): Column {
   const { batch } = compiler;
   const kernels = batch.kernels.call;
-  const out = batch.newColumn(call.type);
+
   const operator = OPERATION[name];
-  if (left.type === "f64") {
-    compiler.addStep((rows) => kernels.calculateDoubles(operator, left.vector, right.vector, out.vector, rows));
-    return out;
-  }
-  compiler.addStep((rows) => {
-    const overflows = kernels.calculateIntegers(operator, left.vector, right.vector, batch.live, out.vector, rows);
+  if (left.type === "f64")
+    return addColumn(compiler, call.type, (out, rows) =>
+      kernels.calculateDoubles(operator, left.vector, right.vector, out, rows),
+    );
+  return addColumn(compiler, call.type, (out, rows) => {
+    const overflows = kernels.calculateIntegers(operator, left.vector, right.vector, batch.live, out, rows);
     if (overflows > 0) {
       const [operation, operand] = call.function === "abs" ? ["abs", "its argument"] : [SYMBOLS[name], "one side"];
       throw new PlanError(
@@ -42,7 +42,6 @@ export function calculate(
       );
     }
   });
-  return out;
 }
 
 function compileDivision(compiler: Compilation, call: CallExpression): Column {
@@ -50,9 +49,7 @@ function compileDivision(compiler: Compilation, call: CallExpression): Column {
   const divisor = compiler.compile(argumentOf(call, 1));
   // Adding 0 turns -0 into 0, as grouping does.
   const right = calculate(compiler, "add", divisor, compiler.batch.constant("f64", 0), call);
-  return addColumn(compiler, "f64", (out, rows) =>
-    compiler.batch.kernels.call.calculateDoubles(OPERATION.div, left.vector, right.vector, out, rows),
-  );
+  return calculate(compiler, "div", left, right, call);
 }
 
 /** Multiplies doubles by -1, so that negating 0 yields -0. Subtracts integers from 0. */

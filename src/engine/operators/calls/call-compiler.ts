@@ -32,6 +32,14 @@ export function addColumn(
   return column;
 }
 
+/** Compiles a function of one argument that a kernel computes directly. */
+export const unaryKernel =
+  (kernel: "notBools" | "testNull" | "secondsToTimes"): CallCompiler =>
+  (compiler, call) => {
+    const { vector } = compiler.compile(argumentOf(call, 0));
+    return addColumn(compiler, call.type, (out, rows) => compiler.batch.kernels.call[kernel](vector, out, rows));
+  };
+
 /** Returns the argument at `index`. The binder has already checked the argument count. */
 export function argumentOf(call: CallExpression, index: number): Expression {
   const argument = call.arguments[index];
@@ -48,6 +56,8 @@ export const callOf = (name: string, type: ValueType, ...parts: readonly Express
 });
 
 export const integerOf = (value: bigint): Expression => ({ kind: "literal", type: "i64", value: String(value) });
+
+export const textOf = (value: string): Expression => ({ kind: "literal", type: "string", value });
 
 export function unsupportedTypes(call: CallExpression): PlanError {
   const types = call.arguments.map((argument) => argument.type).join(", ");

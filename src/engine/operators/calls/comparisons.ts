@@ -4,10 +4,10 @@ import { assert } from "../../../base/assert.js";
 import type { Column } from "../../batches/batch.js";
 import type { CompareKernel } from "../../kernels/kernel-types.js";
 import { COMPARISON } from "../../kernels/layout.js";
-import type { CallExpression, Expression, ValueType } from "../../plan.js";
+import type { CallExpression, ValueType } from "../../plan.js";
 import { groupable } from "../group-lookup.js";
 import { literalValue } from "../literals.js";
-import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf, unaryKernel } from "./call-compiler.js";
 import { storeList } from "./stored-lists.js";
 
 function comparisonKernel(compiler: Compilation, type: ValueType): CompareKernel {
@@ -41,24 +41,14 @@ function compileIn(compiler: Compilation, call: CallExpression): Column {
   assert(subject !== undefined && candidates.length > 0, "IN has a subject and a list");
   const literals = candidates.filter((candidate) => candidate.kind === "literal");
   if (subject.type === "bool" || literals.length < candidates.length) {
-    return compiler.compile(equalToAny(subject, candidates));
+    return compiler.compile(
+      callOf("or", "bool", ...candidates.map((candidate) => callOf("eq", "bool", subject, candidate))),
+    );
   }
   const column = groupable(compiler, compiler.compile(subject));
   const list = storeList(batch, literals.map(literalValue));
   const search = column.type === "string" ? kernels.stringsIn : kernels.integersIn;
   return addColumn(compiler, "bool", (out, rows) => search(column.vector, list, out, rows));
-}
-
-function equalToAny(subject: Expression, candidates: readonly Expression[]): Expression {
-  const comparisons = candidates.map(
-    (candidate): CallExpression => ({ kind: "call", type: "bool", function: "eq", arguments: [subject, candidate] }),
-  );
-  return { kind: "call", type: "bool", function: "or", arguments: comparisons };
-}
-
-function compileIsNull(compiler: Compilation, call: CallExpression): Column {
-  const subject = compiler.compile(argumentOf(call, 0));
-  return addColumn(compiler, "bool", (out, rows) => compiler.batch.kernels.call.testNull(subject.vector, out, rows));
 }
 
 export const COMPARISONS: Readonly<Record<string, CallCompiler>> = {
@@ -69,5 +59,5 @@ export const COMPARISONS: Readonly<Record<string, CallCompiler>> = {
   gt: comparison(COMPARISON.gt),
   ge: comparison(COMPARISON.ge),
   in: compileIn,
-  is_null: compileIsNull,
+  is_null: unaryKernel("testNull"),
 };

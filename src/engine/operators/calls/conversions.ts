@@ -6,7 +6,7 @@ import { checkStringLength } from "../../errors/scalar-error.js";
 import { hasKernel } from "../../functions/catalog.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import { addColumn, argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 import { END, joinColumns, repaired, sliceColumn } from "./text-columns.js";
 import { clockOf, dayOf } from "./time.js";
@@ -82,26 +82,18 @@ function compileCast(compiler: Compilation, call: CallExpression): Column {
   const from = compiler.compile(argument);
   if (from.type === call.type) return from;
   if (isInteger(from.type) && isInteger(call.type)) return { type: call.type, vector: from.vector };
-  const out = batch.newColumn(call.type);
-  if (call.type === "f64" && from.type === "i64") {
-    compiler.addStep((rows) => kernels.integersToDoubles(from.vector, out.vector, rows));
-  } else if (call.type === "f64" && from.type === "bool") {
-    const integers = batch.newColumn("i64");
-    compiler.addStep((rows) => kernels.boolsToIntegers(from.vector, integers.vector, rows));
-    compiler.addStep((rows) => kernels.integersToDoubles(integers.vector, out.vector, rows));
-  } else if (call.type === "i64" && from.type === "bool") {
-    compiler.addStep((rows) => kernels.boolsToIntegers(from.vector, out.vector, rows));
-  } else if (call.type === "i64" && from.type === "f64") {
-    compiler.addStep((rows, failures) => {
-      failures.malformedFields += kernels.doublesToIntegers(from.vector, batch.live, out.vector, rows);
-    });
-  } else if (call.type === "i64" && from.type === "string") {
-    compiler.addStep((rows, failures) => {
-      failures.malformedFields += kernels.stringsToIntegers(from.vector, batch.live, out.vector, rows);
-    });
-  } else {
-    throw unsupportedTypes(call);
+  if (from.type === "bool" && call.type === "f64")
+    return compiler.compile(callOf("cast", "f64", callOf("cast", "i64", argument)));
+  if (from.type === "bool" || call.type === "f64") {
+    const widen = from.type === "bool" ? kernels.boolsToIntegers : kernels.integersToDoubles;
+    return addColumn(compiler, call.type, (out, rows) => widen(from.vector, out, rows));
   }
+  // The other casts with a kernel are those of doubles and strings to integers.
+  const convert = from.type === "f64" ? kernels.doublesToIntegers : kernels.stringsToIntegers;
+  const out = batch.newColumn(call.type);
+  compiler.addStep((rows, failures) => {
+    failures.malformedFields += convert(from.vector, batch.live, out.vector, rows);
+  });
   return out;
 }
 

@@ -1,5 +1,6 @@
 /** Compiles `country`, whose lookup table is stored in kernel memory. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import type { Batch, Column } from "../../batches/batch.js";
 import type { CountryTable } from "../../countries/country-table.js";
 import { countryOf, countryTable } from "../../functions/scalar/countries.js";
@@ -8,6 +9,7 @@ import { SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import { literalText } from "../literals.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { textAt } from "./text-columns.js";
 
 /** Number of IPv4 /16 prefixes. */
 const PREFIXES = 2 ** 16;
@@ -23,10 +25,6 @@ interface StoredTable {
 const stored = new WeakMap<Batch, Map<CountryTable, StoredTable>>();
 
 function storeTable(batch: Batch, table: CountryTable): StoredTable {
-  const tables = stored.get(batch) ?? new Map<CountryTable, StoredTable>();
-  stored.set(batch, tables);
-  const cached = tables.get(table);
-  if (cached !== undefined) return cached;
   const { memory, call } = batch.kernels;
   const count = table.v4Countries.length;
   const codes = batch.storeSpans(table.codes.map((code) => Buffer.from(code ?? "")));
@@ -40,7 +38,7 @@ function storeTable(batch: Batch, table: CountryTable): StoredTable {
   memory.bytes.set(table.v4Planes, planes.address);
   call.decodeCountryTable(found.address, planes.address, count);
   memory.release(planes);
-  tables.set(table, found);
+
   return found;
 }
 
@@ -49,7 +47,8 @@ function compileCountry(compiler: Compilation, call: CallExpression): Column {
   const addresses = compiler.compile(argumentOf(call, 0));
   const tableArgument = call.arguments[1];
   const table = countryTable(tableArgument === undefined ? undefined : literalText(tableArgument, call.function));
-  const { address, codes } = storeTable(batch, table);
+  const tables = getOrCreate(stored, batch, () => new Map());
+  const { address, codes } = getOrCreate(tables, table, () => storeTable(batch, table));
   const out = { ...batch.newColumn("string"), isInterned: true };
   const fallback = batch.newList();
   compiler.addStep((rows) => {
@@ -69,15 +68,11 @@ interface FallbackContext {
 
 /** Looks up one row's country in JavaScript. `entry` is the address of its row number. */
 function lookUpFallback({ kernels }: Batch, entry: Address, { addresses, out, codes, table }: FallbackContext): void {
-  const { view, texts, bytes } = kernels.memory;
+  const { view, bytes } = kernels.memory;
   const row = view.getUint32(entry, true);
-  const [valuesOffset, strideOffset] = [VECTOR.values, VECTOR.stride];
-  const from =
-    view.getUint32(addresses.vector + valuesOffset, true) + row * view.getUint32(addresses.vector + strideOffset, true);
-  const start = view.getUint32(from, true);
-  const code = countryOf(texts.toString("utf8", start, start + view.getUint32(from + 4, true)), table);
+  const code = countryOf(textAt(kernels.memory, addresses, row), table);
   if (code === null) return;
-  const to = view.getUint32(out.vector + valuesOffset, true) + row * SPAN_BYTES;
+  const to = view.getUint32(out.vector + VECTOR.values, true) + row * SPAN_BYTES;
   view.setBigUint64(to, view.getBigUint64(codes + table.codes.indexOf(code) * SPAN_BYTES, true), true);
   bytes[view.getUint32(out.vector + VECTOR.nulls, true) + row] = 0;
 }

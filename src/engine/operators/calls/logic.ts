@@ -4,7 +4,7 @@ import type { Column } from "../../batches/batch.js";
 import type { KernelExports } from "../../kernels/kernel-exports.js";
 import type { PairKernel } from "../../kernels/kernel-types.js";
 import type { CallExpression } from "../../plan.js";
-import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, unaryKernel } from "./call-compiler.js";
 
 /** Left-folds a binary kernel over all arguments. */
 const folded =
@@ -17,17 +17,10 @@ const folded =
     for (const other of others) {
       const left = result;
       const right = compiler.compile(other);
-      const out = compiler.batch.newColumn(call.type);
-      compiler.addStep((rows) => kernel(left.vector, right.vector, out.vector, rows));
-      result = out;
+      result = addColumn(compiler, call.type, (out, rows) => kernel(left.vector, right.vector, out, rows));
     }
     return result;
   };
-
-function compileNot(compiler: Compilation, call: CallExpression): Column {
-  const operand = compiler.compile(argumentOf(call, 0));
-  return addColumn(compiler, "bool", (out, rows) => compiler.batch.kernels.call.notBools(operand.vector, out, rows));
-}
 
 /**
  * Compiles `case(condition, value, …, otherwise)` from the last branch to the first. Every branch is evaluated for
@@ -41,9 +34,9 @@ function compileCase(compiler: Compilation, call: CallExpression): Column {
     const condition = compiler.compile(argumentOf(call, at));
     const value = compiler.compile(argumentOf(call, at + 1));
     const otherwise = result;
-    const out = compiler.batch.newColumn(call.type);
-    compiler.addStep((rows) => choose(condition.vector, value.vector, otherwise.vector, out.vector, rows));
-    result = out;
+    result = addColumn(compiler, call.type, (out, rows) =>
+      choose(condition.vector, value.vector, otherwise.vector, out, rows),
+    );
   }
   return result;
 }
@@ -60,7 +53,7 @@ function compileNearMatch(compiler: Compilation, call: CallExpression): Column {
 export const LOGIC: Readonly<Record<string, CallCompiler>> = {
   and: folded((call) => call.andBools),
   or: folded((call) => call.orBools),
-  not: compileNot,
+  not: unaryKernel("notBools"),
   case: compileCase,
   near_match: compileNearMatch,
   coalesce: folded((call, first) => (first.type === "bool" ? call.coalesceBools : call.coalesceWide)),

@@ -30,9 +30,10 @@ const ofText =
   (compiler, call) => {
     const { batch } = compiler;
     const text = compiler.compile(argumentOf(call, 0));
-    const [out, target] = [batch.newColumn(call.type), targetOf(compiler, text, growth)];
-    compiler.addStep((rows) => batch.kernels.call[kernel](text.vector, batch.live, target(rows), out.vector, rows));
-    return out;
+    const target = targetOf(compiler, text, growth);
+    return addColumn(compiler, call.type, (out, rows) =>
+      batch.kernels.call[kernel](text.vector, batch.live, target(rows), out, rows),
+    );
   };
 
 /** A value that is known to be a number is its own text. */
@@ -46,9 +47,8 @@ function compileText(compiler: Compilation, call: CallExpression): Column {
 
 function compileKind(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
-  const [json, out] = [compiler.compile(argumentOf(call, 0)), batch.newColumn("i64")];
-  compiler.addStep((rows) => batch.kernels.call.jsonKinds(json.vector, batch.live, out.vector, rows));
-  return out;
+  const json = compiler.compile(argumentOf(call, 0));
+  return addColumn(compiler, "i64", (out, rows) => batch.kernels.call.jsonKinds(json.vector, batch.live, out, rows));
 }
 
 function compileChecked(compiler: Compilation, call: CallExpression): Column {
@@ -94,21 +94,11 @@ function compilePath(compiler: Compilation, call: CallExpression): Column {
   const valid = isElement ? compiler.compile(argumentOf(source, 0)) : batch.constant("string", null);
   const bytes = Buffer.from(String(path.value));
   const [stored, flattens] = [batch.storeBytes(bytes), Number(call.function === "json_leaves")];
-  const [out, target] = [batch.newColumn("string"), targetOf(compiler, text)];
-  compiler.addStep((rows) =>
-    batch.kernels.call.jsonMembers(
-      text.vector,
-      valid.vector,
-      stored,
-      bytes.length,
-      flattens,
-      batch.live,
-      target(rows),
-      out.vector,
-      rows,
-    ),
+  const target = targetOf(compiler, text);
+  const { jsonMembers } = batch.kernels.call;
+  return addColumn(compiler, "string", (out, rows) =>
+    jsonMembers(text.vector, valid.vector, stored, bytes.length, flattens, batch.live, target(rows), out, rows),
   );
-  return out;
 }
 
 function compileExtract(compiler: Compilation, call: CallExpression): Column {

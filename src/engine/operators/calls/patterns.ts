@@ -20,13 +20,13 @@ import {
 import { needlesOfPattern } from "../../regex/needles.js";
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
 import { requiredLiteral } from "../../regex/required-literal.js";
-import { literalText } from "../literals.js";
+import { constantOf, literalText } from "../literals.js";
 import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { LazyDfa } from "./lazy-dfa.js";
 import { compileMemoized } from "./memoized.js";
 import { storeSearch } from "./pattern-search.js";
 import { storeBitNfa, storeDfa } from "./stored-patterns.js";
-import { candidates, liveOnly, repaired } from "./text-columns.js";
+import { candidates, liveOnly, repaired, textAt } from "./text-columns.js";
 
 const MIN_LITERAL_LENGTH = 3;
 
@@ -106,15 +106,11 @@ function invalidUtf8Step(batch: Batch, pattern: string, text: Column, out: Colum
   return (rows) => {
     const { call, memory } = batch.kernels;
     const count = call.listIllFormed(text.vector, out.vector, rows, list);
-    const { view, texts, bytes } = memory;
-    const [values, stride] = [VECTOR.values, VECTOR.stride].map((field) => view.getUint32(text.vector + field, true));
+    const { view, bytes } = memory;
     const matches = view.getUint32(out.vector + VECTOR.values, true);
     for (let index = 0; index < count; index += 1) {
       const row = view.getUint32(list + index * 4, true);
-      const span = (values ?? 0) + row * (stride ?? 0);
-      const start = view.getUint32(span, true);
-      const decoded = texts.toString("utf8", start, start + view.getUint32(span + 4, true));
-      bytes[matches + row] = matchesPattern(decoded, pattern) ? 1 : 0;
+      bytes[matches + row] = matchesPattern(textAt(memory, text, row), pattern) ? 1 : 0;
     }
   };
 }
@@ -140,11 +136,11 @@ function compileSearch(
 /** Compiles `regexp_extract(text, pattern, group)`. */
 function compileExtract(compiler: Compilation, call: CallExpression): Column {
   const [, source, group] = call.arguments;
-  if (source?.kind !== "literal" || source.value === null) return compileMemoized(compiler, call);
-  if (group !== undefined && (group.kind !== "literal" || group.value === null)) return compileMemoized(compiler, call);
-  const pattern = compilePattern(literalText(source, call.function));
+  const [written, number] = [constantOf(source), group === undefined ? "0" : constantOf(group)];
+  if (written === undefined || number === undefined) return compileMemoized(compiler, call);
+  const pattern = compilePattern(written);
   const text = compiler.compile(argumentOf(call, 0));
-  return compileSearch(compiler, pattern, text, Number(group?.value ?? 0)) ?? compileMemoized(compiler, call, [text]);
+  return compileSearch(compiler, pattern, text, Number(number)) ?? compileMemoized(compiler, call, [text]);
 }
 
 const PART_GROUP = 0xffffffff;
@@ -155,9 +151,7 @@ const MAX_OVERESTIMATE = 8;
 
 /** Compiles `regexp_replace(text, pattern, replacement, options)`. */
 function compileReplacement(compiler: Compilation, call: CallExpression): Column {
-  const [pattern, replacement, options = ""] = call.arguments.slice(1).map((argument) => {
-    return argument.kind === "literal" && argument.value !== null ? String(argument.value) : undefined;
-  });
+  const [pattern, replacement, options = ""] = call.arguments.slice(1).map(constantOf);
   if (pattern === undefined || replacement === undefined || options === undefined) {
     return compileMemoized(compiler, call);
   }

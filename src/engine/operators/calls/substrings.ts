@@ -4,7 +4,8 @@ import type { Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf } from "./call-compiler.js";
+import { constantOf } from "../literals.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf, textOf } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { END, repaired, rewrittenColumn, sliceColumn, textKernel } from "./text-columns.js";
 
@@ -12,27 +13,10 @@ const ASCII = 0x80;
 /** One invalid byte expands to at most this many bytes of U+FFFD. */
 const MAX_REVERSED_BYTES = 3;
 
-/** Returns the value of a non-NULL literal, or undefined for any other expression. */
-function constantOf(expression: Expression | undefined): string | undefined {
-  return expression?.kind === "literal" && expression.value !== null ? String(expression.value) : undefined;
-}
-
 /** Returns an integer literal that is small enough for position arithmetic not to overflow. */
 function positionOf(expression: Expression | undefined): number | undefined {
   const position = Number(constantOf(expression));
   return Math.abs(position) < END / 4 ? position : undefined;
-}
-
-/** Adds a step that transforms the call's first argument into a new string column. */
-function addTextStep(
-  compiler: Compilation,
-  call: CallExpression,
-  step: (text: Column, out: Column, rows: number) => void,
-): Column {
-  const text = compiler.compile(argumentOf(call, 0));
-  const out = compiler.batch.newColumn("string");
-  compiler.addStep((rows) => step(text, out, rows));
-  return out;
 }
 
 const trimming =
@@ -47,8 +31,9 @@ const trimming =
     const stripped = new Uint8Array(ASCII);
     for (const code of codes) stripped[code] = 1;
     const set = characters === undefined ? 0 : batch.storeBytes(stripped);
-    return addTextStep(compiler, call, (text, out, rows) =>
-      batch.kernels.call.trimStrings(text.vector, set, ends, out.vector, rows),
+    const text = compiler.compile(argumentOf(call, 0));
+    return addColumn(compiler, "string", (out, rows) =>
+      batch.kernels.call.trimStrings(text.vector, set, ends, out, rows),
     );
   };
 
@@ -58,8 +43,9 @@ function compileSplit(compiler: Compilation, call: CallExpression): Column {
   const number = positionOf(call.arguments[2]);
   if (separator.length === 0 || number === undefined) return compileMemoized(compiler, call);
   const stored = batch.storeBytes(separator);
-  return addTextStep(compiler, call, (text, out, rows) =>
-    batch.kernels.call.splitStrings(text.vector, stored, separator.length, number, out.vector, rows),
+  const text = compiler.compile(argumentOf(call, 0));
+  return addColumn(compiler, "string", (out, rows) =>
+    batch.kernels.call.splitStrings(text.vector, stored, separator.length, number, out, rows),
   );
 }
 
@@ -149,16 +135,16 @@ function substringBounds(start: number, length?: number): Bounds | undefined {
 function compileReverse(compiler: Compilation, call: CallExpression): Column {
   const { kernels } = compiler.batch;
   const buffer = new ScratchBuffer(compiler.batch);
-  return addTextStep(compiler, call, (text, out, rows) => {
+  const text = compiler.compile(argumentOf(call, 0));
+  return addColumn(compiler, "string", (out, rows) => {
     const target = buffer.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
-    kernels.call.reverseStrings(text.vector, target, out.vector, rows);
+    kernels.call.reverseStrings(text.vector, target, out, rows);
   });
 }
 
 /** `concat` treats NULL as an empty string. */
 function compileConcat(compiler: Compilation, call: CallExpression): Column {
-  const empty: Expression = { kind: "literal", type: "string", value: "" };
-  const parts = call.arguments.map((part) => callOf("coalesce", "string", part, empty));
+  const parts = call.arguments.map((part) => callOf("coalesce", "string", part, textOf("")));
   return compiler.compile(parts.reduce((joined, part) => callOf("join", "string", joined, part)));
 }
 

@@ -4,7 +4,9 @@ import type { Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import { storeNeedles } from "../../formats/steps/stored-needles.js";
+import { VECTOR } from "../../kernels/kernel-constants.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
+import type { LinearMemory } from "../../kernels/linear-memory.js";
 import type { Needles } from "../../regex/needles.js";
 import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
@@ -90,3 +92,10 @@ export const textKernel =
     const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
     return addColumn(compiler, type, (out, rows) => compiler.batch.kernels.call[kernel](text.vector, out, rows));
   };
+
+/** Decodes one row of a string column. */
+export function textAt({ view, texts }: LinearMemory, { vector }: Column, row: number): string {
+  const span = view.getUint32(vector + VECTOR.values, true) + row * view.getUint32(vector + VECTOR.stride, true);
+  const start = view.getUint32(span, true);
+  return texts.toString("utf8", start, start + view.getUint32(span + 4, true));
+}

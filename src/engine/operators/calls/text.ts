@@ -11,7 +11,7 @@ import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { Expression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
 import { literalText } from "../literals.js";
-import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { addColumn, argumentOf, type CallCompiler, type Compilation, textOf } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 import { candidates, END, joinColumns, repaired, sliceColumn, textKernel } from "./text-columns.js";
 
@@ -118,13 +118,13 @@ const compileConcatenation: CallCompiler = (compiler, call) =>
 /** Returns the concatenation of `prefix` and each part that is not NULL. */
 function joinPresent(compiler: Compilation, prefix: string, parts: readonly Expression[]): Column {
   const { batch } = compiler;
-  const constant = (value: string): Column => compiler.compile({ kind: "literal", type: "string", value });
   const pieces = parts.map((part) => {
     const text = repaired(compiler, compiler.compile(part));
-    const piece = prefix === "" ? text : joinColumns(compiler, constant(prefix), text);
-    const [empty, out] = [constant(""), batch.newColumn("string")];
-    compiler.addStep((rows) => batch.kernels.call.coalesceWide(piece.vector, empty.vector, out.vector, rows));
-    return out;
+    const piece = prefix === "" ? text : joinColumns(compiler, compiler.compile(textOf(prefix)), text);
+    const empty = compiler.compile(textOf(""));
+    return addColumn(compiler, "string", (out, rows) =>
+      batch.kernels.call.coalesceWide(piece.vector, empty.vector, out, rows),
+    );
   });
   return pieces.reduce((left, right) => joinColumns(compiler, left, right));
 }

@@ -3,9 +3,12 @@
 import type { Column } from "../../batches/batch.js";
 import { PlanError } from "../../errors/plan-error.js";
 import { storeZone } from "../../formats/steps/stored-zone.js";
+import { FIXED_UNITS, TRUNCATION_UNITS } from "../../functions/scalar/time.js";
+import { MONTHS_OF_UNITS } from "../../functions/scalar/time-differences.js";
 import { finerUnit, timeFormatPieces } from "../../functions/scalar/time-format.js";
 import { BUCKET_ORIGIN_MICROS } from "../../functions/scalar/time-parts.js";
 import type { CallExpression, Expression } from "../../plan.js";
+import { MICROS_PER_DAY } from "../../time/calendar.js";
 import { literalText } from "../literals.js";
 import {
   addColumn,
@@ -14,40 +17,25 @@ import {
   type Compilation,
   callOf,
   integerOf,
+  unaryKernel,
   unsupportedTypes,
 } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { joinColumns } from "./text-columns.js";
 
-const MICROS_PER_DAY = 86_400_000_000n;
-/** Fixed-length units, in microseconds. */
-const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
-  ["microsecond", 1n],
-  ["millisecond", 1000n],
-  ["second", 1_000_000n],
-  ["minute", 60_000_000n],
-  ["hour", 3_600_000_000n],
-  ["day", MICROS_PER_DAY],
-  ["week", 7n * MICROS_PER_DAY],
-]);
 /** Weeks start on Monday, and 1970-01-05 was a Monday. */
 const FIRST_MONDAY_MICROS = 4n * MICROS_PER_DAY;
-const MONTHS_PER_UNIT: ReadonlyMap<string, number> = new Map([
-  ["month", 1],
-  ["quarter", 3],
-  ["year", 12],
-]);
 
 /** Compiles `date_trunc(unit literal, time)`. */
 function compileTruncation(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const unit = literalText(argumentOf(call, 0), "date_trunc");
   const time = compiler.compile(argumentOf(call, 1));
-  const fixedMicros = FIXED_UNITS.get(unit) ?? 0n;
+  const fixedMicros = unit === "week" ? 7n * MICROS_PER_DAY : (FIXED_UNITS.get(unit) ?? 0n);
   const originMicros = unit === "week" ? FIRST_MONDAY_MICROS : 0n;
-  const months = MONTHS_PER_UNIT.get(unit) ?? 0;
+  const months = MONTHS_OF_UNITS.get(unit) ?? 0;
   if (fixedMicros === 0n && months === 0) {
-    const units = [...FIXED_UNITS.keys(), ...MONTHS_PER_UNIT.keys()].join(", ");
+    const units = TRUNCATION_UNITS.join(", ");
     throw new PlanError("unsupported-function", `date_trunc does not support the unit "${unit}"; use one of: ${units}`);
   }
   return addColumn(compiler, "timestamp", (out, rows) =>
@@ -163,20 +151,13 @@ const compileEpoch: CallCompiler = (compiler, call) => {
 function compileDifference(compiler: Compilation, call: CallExpression): Column {
   const [unit, start, end] = [argumentOf(call, 0), argumentOf(call, 1), argumentOf(call, 2)];
   const name = unit.kind === "literal" ? String(unit.value) : "";
-  const unitMicros = name === "week" ? undefined : FIXED_UNITS.get(name);
+  const unitMicros = FIXED_UNITS.get(name);
   if (unitMicros === undefined) return compileMemoized(compiler, call);
   if (call.function === "date_sub") {
     return compiler.compile(unitsIn(callOf("sub", "i64", microsOf(end), microsOf(start)), unitMicros));
   }
   const boundaries = (time: Expression): Expression => unitsIn(microsOf(truncated(name, time)), unitMicros);
   return compiler.compile(callOf("sub", "i64", boundaries(end), boundaries(start)));
-}
-
-function compileFromSeconds(compiler: Compilation, call: CallExpression): Column {
-  const seconds = compiler.compile(argumentOf(call, 0));
-  return addColumn(compiler, "timestamp", (out, rows) =>
-    compiler.batch.kernels.call.secondsToTimes(seconds.vector, out, rows),
-  );
 }
 
 const STATUS_CLASSES = ["1xx", "2xx", "3xx", "4xx", "5xx"];
@@ -207,6 +188,6 @@ export const TIME: Readonly<Record<string, CallCompiler>> = {
   local_time: shifting("localTimes"),
   moment_of: shifting("utcTimes"),
   time_bucket: compileBucket,
-  to_timestamp: compileFromSeconds,
+  to_timestamp: unaryKernel("secondsToTimes"),
   status_class: compileStatusClass,
 };

@@ -7,7 +7,7 @@ import { LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
-import { rewrittenColumn, textKernel } from "./text-columns.js";
+import { rewrittenColumn, textAt, textKernel } from "./text-columns.js";
 
 /** Maximum expansion of a route: `7` becomes `:id`. */
 const MAX_GROWTH = 3;
@@ -65,11 +65,8 @@ function lowerRows({ kernels }: Batch, column: Column, list: Address, count: num
     const { view } = kernels.memory;
     return view.getUint32(column.vector + VECTOR.values, true) + view.getUint32(list + index * 4, true) * SPAN_BYTES;
   };
-  const texts = Array.from({ length: count }, (_, index) => {
-    const { view, texts: memory } = kernels.memory;
-    const start = view.getUint32(spanOf(index), true);
-    return Buffer.from(memory.toString("utf8", start, start + view.getUint32(spanOf(index) + 4, true)).toLowerCase());
-  });
+  const rows = new Uint32Array(kernels.memory.bytes.buffer, list, count);
+  const texts = Array.from(rows, (row) => Buffer.from(textAt(kernels.memory, column, row).toLowerCase()));
   let top = buffer.take(texts.reduce((sum, { length }) => sum + length, 0));
   for (const [index, text] of texts.entries()) {
     const { bytes, view } = kernels.memory;

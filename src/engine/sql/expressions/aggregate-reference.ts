@@ -1,6 +1,6 @@
 /** Registers an aggregate and returns a reference to it. Equal aggregates are computed once. */
 
-import type { AggregateFunction } from "../../functions/aggregate-catalog.js";
+import { planAggregate } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression, TextContent } from "../../plan.js";
 import { nodeText } from "../node-text.js";
 import { holdsList, holdsOf } from "../text-values.js";
@@ -8,10 +8,11 @@ import type { Binder } from "./binder.js";
 
 /** An aggregate call without its filter. */
 export interface AggregateTarget {
-  readonly definition: AggregateFunction;
+  /** Its name in the plan. */
+  readonly name: string;
   /** Null for `count(*)`. */
   readonly argument: Expression | null;
-  readonly parameters: readonly number[];
+  readonly parameters?: readonly number[];
   readonly order?: Expression | undefined;
 }
 
@@ -29,11 +30,11 @@ const canonicalTexts = new WeakMap<AggregateCall, string>();
 
 export function aggregateReference(
   binder: Binder,
-  { definition, argument, parameters, order }: AggregateTarget,
+  { name, argument, parameters = [], order }: AggregateTarget,
   filter: Expression | null,
 ): Expression {
   const aggregate: AggregateCall = {
-    function: definition.name,
+    function: name,
     argument,
     filter,
     ...(parameters.length === 0 ? {} : { parameters }),
@@ -46,8 +47,8 @@ export function aggregateReference(
     aggregates.push(aggregate);
     canonicalTexts.set(aggregate, text);
   }
-  const type = definition.resultType(argument?.type ?? "i64");
-  const holds = contentOfResult(definition.name, argument);
+  const type = planAggregate(name).resultType(argument?.type ?? "i64");
+  const holds = contentOfResult(name, argument);
   return { kind: "aggregate", type, index: known < 0 ? aggregates.length - 1 : known, ...(holds && { holds }) };
 }
 

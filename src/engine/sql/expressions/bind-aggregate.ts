@@ -1,6 +1,5 @@
 /** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
-import { assert } from "../../../base/assert.js";
 import {
   type AggregateFunction,
   aggregateFunction,
@@ -12,14 +11,13 @@ import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { leavesOf, listOf, numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
-import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
+import type { CallNode, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
+import { scopeOf } from "../scope.js";
 import { ambiguousTextHint, holdsOf, orderedValuesOf, valuesOf } from "../text-values.js";
 import { aggregateReference, defaultOrderOf } from "./aggregate-reference.js";
 import { bindOrdered, ORDERED_AGGREGATES } from "./bind-ordered.js";
 import type { Binder } from "./binder.js";
-
-type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
 /** `name` is one of `AGGREGATE_NAMES`. */
 export function bindAggregate(binder: Binder, node: CallNode, name: string, scope: Scope): Expression {
@@ -27,14 +25,7 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
     const advice = scope.clause === "WHERE" ? "; use HAVING" : "";
     throw binder.failure("grouping", node.start, `the aggregate ${name}() is not allowed in ${scope.clause}${advice}`);
   }
-  const { within } = scope;
-  const inside: Scope = {
-    clause: `the argument of ${name}()`,
-    aggregates: false,
-    windows: false,
-    aliases: "last",
-    within,
-  };
+  const inside: Scope = { ...scopeOf(`the argument of ${name}()`), within: scope.within };
   const filterScope: Scope = { ...inside, clause: "FILTER" };
   const filter = node.call.filter === null ? null : asFilter(binder.predicate(node.call.filter, filterScope));
   if (ORDERED_AGGREGATES.has(name)) return bindOrdered(binder, node, name, filter, inside);
@@ -48,9 +39,10 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
   const definition = definitionOf(binder, node, fraction === undefined ? name : "quantile");
   const operands = argumentsOf(binder, node, name, definition.takesFraction && fraction === undefined, inside);
   const aggregated = (argument: Expression | null): Expression => {
-    if (name === "avg" && argument !== null) return average(binder, argument, filter);
+    if (name === "avg" && argument !== null)
+      return average((part) => aggregateReference(binder, { name: part, argument }, filter));
     const parameters = definition.takesFraction ? [fraction ?? fractionOf(binder, name, operands?.[1])] : [];
-    const target = { definition, argument, parameters, order: defaultOrderOf(binder, name) };
+    const target = { name: definition.name, argument, parameters, order: defaultOrderOf(binder, name) };
     const value = aggregateReference(binder, target, filter);
     return name === "approx_quantile" ? withinExtremes(binder, value, argument, filter) : value;
   };
@@ -75,9 +67,9 @@ function overSeveral(
   const { context } = binder;
   const numberType = numberTypeOf(operand.expression);
   const isExtreme = (name === "min" || name === "max") && numberType !== undefined;
-  const definition = aggregateFunction(isExtreme ? name : "sum");
+
   const isSupported = isExtreme || ["sum", "count", "avg"].includes(name);
-  if (definition === undefined || node.call.distinct || !isSupported) {
+  if (node.call.distinct || !isSupported) {
     const quoted = quoteOperand(context.sql, operand);
     const rewrite = `${name}(${node.call.distinct ? "DISTINCT " : ""}x) FROM logs, unnest(${quoted}) AS t(x)`;
     throw binder.failure(
@@ -86,12 +78,9 @@ function overSeveral(
       `${quoted} has several values in some records; write ${rewrite}`,
     );
   }
+  const leaves = leavesOf(listOf(operand.expression));
   const total = (ofList: string, type: ValueType): Expression =>
-    aggregateReference(
-      binder,
-      { definition, argument: call(ofList, type, leavesOf(listOf(operand.expression))), parameters: [] },
-      filter,
-    );
+    aggregateReference(binder, { name: isExtreme ? name : "sum", argument: call(ofList, type, leaves) }, filter);
   const countOf = (ofList: string): Expression => call("coalesce", "i64", total(ofList, "i64"), literalOf("i64", 0n));
   if (isExtreme) return total(`${name}_element`, numberType);
   if (name === "count") return countOf("json_array_length");
@@ -205,21 +194,12 @@ function withinExtremes(
   argument: Expression | null,
   filter: Expression | null,
 ): Expression {
-  const extreme = (name: "min" | "max"): Expression => {
-    const definition = aggregateFunction(name);
-    assert(definition !== undefined, `the catalog has ${name}`);
-    return aggregateReference(binder, { definition, argument, parameters: [] }, filter);
-  };
+  const extreme = (name: "min" | "max"): Expression => aggregateReference(binder, { name, argument }, filter);
   return call("greatest", estimate.type, call("least", estimate.type, estimate, extreme("max")), extreme("min"));
 }
 
 /** Binds `avg` as the exact sum divided by the count. It is NULL without values, because the sum is. */
-function average(binder: Binder, argument: Expression, filter: Expression | null): Expression {
-  const parts = ["sum", "count"].map((name) => {
-    const definition = aggregateFunction(name);
-    if (definition === undefined) throw binder.failure("unknown-function", 0, `unknown aggregate "${name}"`);
-    const part = aggregateReference(binder, { definition, argument, parameters: [] }, filter);
-    return part.type === "f64" ? part : call("cast", "f64", part);
-  });
-  return call("div", "f64", ...parts);
+export function average(aggregate: (name: string) => Expression): Expression {
+  const parts = ["sum", "count"].map((name) => aggregate(name));
+  return call("div", "f64", ...parts.map((part) => (part.type === "f64" ? part : call("cast", "f64", part))));
 }

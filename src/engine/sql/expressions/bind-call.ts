@@ -7,13 +7,14 @@ import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-c
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
 import { TEXT_LISTS } from "../../functions/scalar/lists.js";
+import { DATE_PARTS } from "../../functions/scalar/time-parts.js";
 import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { converted, type Operand, unify } from "../coerce.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, literalOf } from "../literals.js";
 import { replacementFor } from "../parsing/other-dialects.js";
-import type { SyntaxExpression } from "../parsing/syntax.js";
+import type { CallNode, SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { holding, holdsList, holdsOf, valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
@@ -42,17 +43,15 @@ import type { Binder } from "./binder.js";
 import { checkGroup, checkOperandTypes, checkReplacement, expectCount } from "./check-arguments.js";
 import { flattenedColumn } from "./nested-names.js";
 
-type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
-
 /** Functions that are shorthand for `date_part`. */
-const PART_FUNCTIONS: ReadonlyMap<string, string> = new Map(
-  (
-    "year quarter month week day hour minute second millisecond microsecond dow isodow doy isoyear yearweek decade " +
-    "century millennium dayofweek weekday dayofyear dayofmonth weekofyear"
-  )
-    .split(" ")
-    .map((name) => [name, name]),
-);
+const PART_FUNCTIONS: readonly string[] = [
+  ...DATE_PARTS,
+  "dayofweek",
+  "weekday",
+  "dayofyear",
+  "dayofmonth",
+  "weekofyear",
+];
 
 /** Functions whose binding rules the catalog cannot express. */
 const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope: Scope) => Expression> = new Map([
@@ -80,7 +79,7 @@ const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope:
 const FUNCTION_NAMES: readonly string[] = [
   ...["count_if", ...SPECIAL_FORMS.keys()],
   ...CALLABLE_FUNCTIONS,
-  ...PART_FUNCTIONS.keys(),
+  ...PART_FUNCTIONS,
 ].sort();
 export const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ...AGGREGATE_SYNONYMS,
@@ -121,20 +120,15 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   if (WINDOW_ONLY.has(name) || (isAggregate && node.call.over !== null)) return bindWindow(binder, node, name, scope);
   if (isAggregate) return bindAggregate(binder, node, name, scope);
   const definition = scalarFunction(name);
-  const part = PART_FUNCTIONS.get(name);
-  if (part !== undefined) return bindPartFunction(binder, node, part, scope);
+  if (PART_FUNCTIONS.includes(name)) return bindPartFunction(binder, node, name, scope);
   const special = SPECIAL_FORMS.get(name);
   if (special === undefined && definition?.manual === undefined && definition?.isInternal !== true) {
     throw binder.failure("unknown-function", node.start, `unknown function "${name}"${functionHint(name)}`);
   }
-  const { star, distinct, filter, over } = node.call;
-  if (star || distinct || filter !== null || over !== null) {
-    const what = star ? "*" : distinct ? "DISTINCT" : filter !== null ? "FILTER" : "OVER";
-    throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ${what}`);
-  }
-  if (node.call.orderBy !== undefined) {
-    throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ORDER BY`);
-  }
+  const { star, distinct, filter, over, orderBy } = node.call;
+  const modifier = star ? "*" : distinct ? "DISTINCT" : filter ? "FILTER" : over ? "OVER" : orderBy && "ORDER BY";
+  if (modifier !== undefined)
+    throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ${modifier}`);
   if (name === "contains") return lackingLogsOf(binder, node) ?? bindContainsCall(binder, node, scope);
   if (name === "json_extract" || name === "json_extract_string") return bindJsonPath(binder, node, name, scope);
   if (name === "json_array_length" && node.call.arguments.length === 2)
@@ -225,8 +219,7 @@ function bindNow(binder: Binder, node: CallNode): Expression {
 
 function bindToday(binder: Binder, node: CallNode): Expression {
   expectCount(binder, node, "today", 0, 0);
-  const now = BigInt(Math.trunc(binder.context.nowMs)) * 1000n;
-  return binder.invoke("date", "timestamp", [literalOf("timestamp", now)], node);
+  return binder.invoke("date", "timestamp", [bindNow(binder, node)], node);
 }
 
 /** The type names that CAST accepts. */

@@ -56,9 +56,7 @@ function cast(binder: Binder, node: SyntaxNode<"cast">, scope: Scope): Expressio
   const type = TYPES.get(node.typeName);
   if (type !== undefined) return castTo(binder, node, operand, type);
   const emulation = EMULATED.get(node.typeName);
-  if (emulation !== undefined) {
-    return emulation(binder, node, operand);
-  }
+  if (emulation !== undefined) return emulation(binder, node, operand);
   const near = nearestName(node.typeName, [...TYPES.keys()]);
   const isList = node.typeName.endsWith("[]");
   const help = isList ? "; a list needs no cast" : near === undefined ? "" : `; did you mean "${near}"?`;

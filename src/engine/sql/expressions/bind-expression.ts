@@ -265,12 +265,9 @@ export class ExpressionBinder implements Binder {
     const spellings = field === undefined ? [] : fields.escapedSpellings(node.name).filter((other) => other !== field);
     if (field !== undefined && spellings.length > 0) return this.#firstOf([field, ...spellings], node);
     if (field !== undefined) {
-      const { name, type, holds, definition, form, problem } = field;
-      if (problem !== undefined) throw problem;
-      const value = this.#perLog.valueOf(field, scope) ?? definition;
-      if (value !== undefined) return this.#withPosition(withForm({ ...value }, form), node);
-      const column = { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } as const;
-      return this.#withPosition(withForm(column, form), node);
+      if (field.problem !== undefined) throw field.problem;
+      const value = this.#perLog.valueOf(field, scope) ?? definitionOf(field);
+      return this.#withPosition(withForm({ ...value }, field.form), node);
     }
     const member = bindNestedName(this, node, scope);
     if (member !== undefined) return member;

@@ -5,7 +5,7 @@ import { TYPED_LISTS } from "../../functions/scalar/typed-lists.js";
 import { countsMalformed } from "../../operators/conditions.js";
 import { expressionText } from "../../operators/expression-text.js";
 import { type Expression, type FieldExpression, innerName, withFields } from "../../plan.js";
-import { call, connected } from "../canonical.js";
+import { call, connected, nullUnless } from "../canonical.js";
 import { converted, type Operand, quoteOperand } from "../coerce.js";
 import type { Binder } from "../expressions/binder.js";
 import {
@@ -25,7 +25,7 @@ import { EQUALS_ANY } from "../parsing/parse-quantified.js";
 import type { SyntaxNode, TextRange } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { definitionOf } from "../scope.js";
-import { holding, holdsList, holdsOf } from "../text-values.js";
+import { holding, holdsList, holdsOf, MIN_LONG_DOUBLE } from "../text-values.js";
 
 type Bind = (binder: Binder, operands: readonly [Operand, Operand], range: TextRange) => Expression;
 
@@ -69,9 +69,6 @@ const bindMember: Bind = (binder, [object, { expression: key, start }]) => {
   );
 };
 
-/** From this magnitude on, several integers convert to the same double. */
-const MIN_LONG = literalOf("f64", 2 ** 53);
-
 export const bindContains: Bind = (binder, [list, operand], range) => {
   const value = operand.expression;
   const equals = (other: Expression): Expression =>
@@ -79,7 +76,12 @@ export const bindContains: Bind = (binder, [list, operand], range) => {
   let test = equals(value);
   if (value.type === "i64") {
     const number = binder.compute("cast", "f64", [value], range);
-    const isShort = binder.compute("lt", "bool", [binder.compute("abs", "f64", [number], range), MIN_LONG], range);
+    const isShort = binder.compute(
+      "lt",
+      "bool",
+      [binder.compute("abs", "f64", [number], range), MIN_LONG_DOUBLE],
+      range,
+    );
     test = connected("or", [equals(binder.asText(operand)), connected("and", [isShort, equals(number)])]);
   } else if (value.type === "bool") test = equals(binder.asText(operand));
   else if (holdsList(value)) test = call("eq", "bool", ...comparableLists(binder, [ELEMENT, value], range));
@@ -154,15 +156,13 @@ export function bindAnyElement(binder: Binder, node: SyntaxNode<"call">, scope: 
     const [own, isScalar] = [binder.predicate(condition, scope), call("is_null", "bool", leaves)];
     // An array among numbers is not a malformed number.
     const unlessArray = (value: FieldExpression): Expression =>
-      expressionText(value) === expressionText(column)
-        ? call("case", "string", isScalar, value, literalOf("string", null))
-        : value;
+      expressionText(value) === expressionText(column) ? nullUnless(isScalar, value) : value;
     tests.push(connected("and", [countsMalformed(own) ? withFields(own, unlessArray) : own, isScalar]));
   } catch (error) {
     // A column of arrays is text, which cannot be compared with a number as its elements can.
     const isMismatch = error instanceof QueryError && error.code === "type-mismatch";
-    const ofOwnLogs = binder.variants.reduce(
-      (value, { condition }) => call("case", "string", condition, value, literalOf("string", null)),
+    const ofOwnLogs = binder.variants.reduce<Expression>(
+      (value, { condition }) => nullUnless(condition, value),
       column,
     );
     if (!isMismatch || binder.context.elementTypes?.isFlat(ofOwnLogs) === true) throw error;

@@ -2,20 +2,17 @@
  * Binds the aggregates that depend on row order, such as `max_by(url, took)` and `string_agg(url, ' ' ORDER BY time)`.
  */
 
-import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { PackedSortKey } from "../../functions/scalar/typed-lists.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import { nodeText } from "../node-text.js";
-import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
+import type { CallNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { holding, holdsOf, orderedValuesOf, sortedBy } from "../text-values.js";
 import { aggregateReference, defaultOrderOf } from "./aggregate-reference.js";
 import type { Binder } from "./binder.js";
-
-type CallNode = SyntaxNode<"call">;
 
 /** These aggregates, with their number of arguments. */
 export const ORDERED_AGGREGATES: ReadonlyMap<string, readonly [min: number, max: number]> = new Map([
@@ -51,8 +48,8 @@ export function bindOrdered(
     }
     const order = sortable(binder, name, second ?? first);
     const known = withoutNulls(binder, filter, [first.expression, order], node);
-    const definition = definitionOf(name === "max_by" ? "last" : "first");
-    return aggregateReference(binder, { definition, argument: first.expression, parameters: [], order }, known);
+    const target = { name: name === "max_by" ? "last" : "first", argument: first.expression, order };
+    return aggregateReference(binder, target, known);
   }
   if (name === "list") return listOf(binder, node, first.expression, filter, scope);
   const separator = second === undefined ? literalOf("string", ",") : second.expression;
@@ -100,18 +97,16 @@ function listOf(
   ) {
     throw distinctOrderError(binder, node);
   }
-  if (distinct)
-    return aggregateReference(binder, { definition: definitionOf("list_distinct"), argument, parameters }, filter);
+  if (distinct) return aggregateReference(binder, { name: "list_distinct", argument, parameters }, filter);
   const sorted = key === undefined ? undefined : operandOf(binder, key, scope);
   if (sorted?.expression.type === "string" && nodeText(sorted.expression) === nodeText(argument)) {
     const byValue = [key?.descending === true ? 1 : 0, 1];
-    return aggregateReference(binder, { definition: definitionOf("list"), argument, parameters: byValue }, filter);
+    return aggregateReference(binder, { name: "list", argument, parameters: byValue }, filter);
   }
   if (sorted !== undefined && orderedValuesOf(sorted.expression).type === "string")
     return sortedList(binder, node, argument, filter, scope);
   const order = sorted === undefined ? listOrderOf(binder) : sortable(binder, "ORDER BY", sorted);
-  const target = { definition: definitionOf("list"), argument, parameters, order };
-  return aggregateReference(binder, target, filter);
+  return aggregateReference(binder, { name: "list", argument, parameters, order }, filter);
 }
 
 /** Binds a list whose order is not that of one 64-bit key. Each value is collected with its keys, and sorted in the finish phase. */
@@ -130,7 +125,7 @@ function sortedList(
     return sortedBy(operand.expression).map((expression) => ({ ...key, expression }));
   });
   const row = call("pack", "string", ...keys.map(({ expression }) => expression), argument);
-  const target = { definition: definitionOf("list"), argument: row, parameters: [], order: listOrderOf(binder) };
+  const target = { name: "list", argument: row, order: listOrderOf(binder) };
   const order = keys.map(
     ({ expression: { type }, descending, nullsFirst }): PackedSortKey => ({ type, descending, nullsFirst }),
   );
@@ -158,12 +153,6 @@ function operandOf(binder: Binder, { expression }: SyntaxSortKey, scope: Scope):
   if (expression === "all") throw binder.failure("not-supported", 0, "ORDER BY ALL is not allowed here");
   return binder.operand(expression, scope);
 }
-
-const definitionOf = (name: string): NonNullable<ReturnType<typeof aggregateFunction>> => {
-  const definition = aggregateFunction(name);
-  if (definition === undefined) throw new Error(`Assertion failed: there is an aggregate ${name}`);
-  return definition;
-};
 
 /** Returns a sort key, which must be a 64-bit value. */
 function sortable(binder: Binder, name: string, operand: Operand): NonNullable<AggregateCall["order"]> {

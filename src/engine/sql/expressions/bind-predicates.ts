@@ -9,7 +9,7 @@ import { lookupTable } from "../../functions/scalar/lookup.js";
 import { hasClearUnit, quantityOf } from "../../functions/scalar/quantity.js";
 import { type Expression, innerName } from "../../plan.js";
 import { parseTimestamp } from "../../time/calendar.js";
-import { call, connected, negated } from "../canonical.js";
+import { call, connected, negated, SWAPPED } from "../canonical.js";
 import { converted, type Operand, operandFacts, quoteOperand, refuseAmbiguous, unify } from "../coerce.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
@@ -158,13 +158,6 @@ function refuseListOrder(binder: Binder, operands: readonly Operand[]): void {
   const problem = `${quoted} is a list, and lists can only be tested for equality; compare an element, as in x[1] > 9`;
   throw binder.failure("not-supported", list.start, problem);
 }
-
-const SWAPPED: ReadonlyMap<string, string> = new Map([
-  ["lt", "gt"],
-  ["le", "ge"],
-  ["gt", "lt"],
-  ["ge", "le"],
-]);
 
 /** The smallest double above all 64-bit integers. */
 const ABOVE_I64 = 2 ** 63;

@@ -2,9 +2,8 @@
 
 import { PATTERN_OPTIONS } from "../../functions/scalar/patterns.js";
 import type { SyntaxCall, SyntaxExpression } from "../parsing/syntax.js";
+import { binaryNode, type CallNode } from "../parsing/syntax.js";
 import type { Binder } from "./binder.js";
-
-type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
 /** The index of the optional `options` argument. */
 const OPTIONS_AT: ReadonlyMap<string, number> = new Map([
@@ -28,7 +27,8 @@ export function plainPatternCall(binder: Binder, node: CallNode): CallNode {
   const [subject, pattern] = written;
   if (subject === undefined || pattern === undefined || (flags === "" && !isWhole)) return withoutOptions(node, at);
   const open = isWhole ? `\\A(?${flags}:` : `(?${flags})`;
-  const whole = joined(node, joined(node, open, pattern), isWhole ? ")\\z" : "");
+  const text = (value: string): SyntaxExpression => ({ kind: "string", value, start: node.start, end: node.end });
+  const whole = binaryNode(binaryNode(text(open), "||", pattern, node), "||", text(isWhole ? ")\\z" : ""), node);
   const call: SyntaxCall = {
     ...node.call,
     name: isWhole ? "regexp_matches" : name,
@@ -41,16 +41,6 @@ export function plainPatternCall(binder: Binder, node: CallNode): CallNode {
 function withoutOptions(node: CallNode, at: number): CallNode {
   if (node.call.name === "regexp_replace") return node;
   return { ...node, call: { ...node.call, arguments: node.call.arguments.filter((_, index) => index !== at) } };
-}
-
-function joined(
-  { start, end }: CallNode,
-  left: SyntaxExpression | string,
-  right: SyntaxExpression | string,
-): SyntaxExpression {
-  const text = (part: SyntaxExpression | string): SyntaxExpression =>
-    typeof part === "string" ? { kind: "string", value: part, start, end } : part;
-  return { kind: "binary", operator: "||", left: text(left), right: text(right), start, end };
 }
 
 function optionsOf(binder: Binder, name: string, node: SyntaxExpression | undefined): string {

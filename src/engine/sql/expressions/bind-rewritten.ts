@@ -5,12 +5,10 @@ import type { Expression } from "../../plan.js";
 import { call } from "../canonical.js";
 import { converted } from "../coerce.js";
 import { isLiteral } from "../literals.js";
-import { type BinaryOperator, callNode, type SyntaxExpression, type SyntaxNode } from "../parsing/syntax.js";
+import { type BinaryOperator, binaryNode, type CallNode, callNode, type SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { holding } from "../text-values.js";
 import type { Binder } from "./binder.js";
-
-type CallNode = SyntaxNode<"call">;
 
 /** Binds `quantile(x, [0.5, 0.9])` as one aggregate per fraction. Returns undefined for other aggregates. Throws a QueryError. */
 export function bindQuantileList(binder: Binder, node: CallNode, name: string, scope: Scope): Expression | undefined {
@@ -39,13 +37,8 @@ export function bindDateBin(binder: Binder, node: CallNode, scope: Scope): Expre
       width.start,
       "the width of date_bin() must be a positive constant, such as '5 minutes'",
     );
-  const binary = (left: SyntaxExpression, operator: BinaryOperator, right: SyntaxExpression): SyntaxExpression => ({
-    kind: "binary",
-    operator,
-    left,
-    right,
-    ...range,
-  });
+  const binary = (left: SyntaxExpression, operator: BinaryOperator, right: SyntaxExpression): SyntaxExpression =>
+    binaryNode(left, operator, right, range);
   const length: SyntaxExpression = { kind: "number", text: String(micros.value), ...range };
   const elapsed = binary(callNode("epoch_us", [time], range), "-", callNode("epoch_us", [origin], range));
   const remainder = binder.bind(binary(binary(binary(elapsed, "%", length), "+", length), "%", length), scope);

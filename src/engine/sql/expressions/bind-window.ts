@@ -20,14 +20,14 @@ import {
   type ValueType,
   type WindowFrame,
 } from "../../plan.js";
-import { call } from "../canonical.js";
+import { nullUnless } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { nodeText } from "../node-text.js";
-import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
+import type { CallNode, SyntaxFrameBound, SyntaxWindow } from "../parsing/syntax.js";
 import type { BoundWindow, Scope } from "../scope.js";
 import { holdsOf, orderedValuesOf, sortedBy, valuesOf } from "../text-values.js";
-import { fractionOf } from "./bind-aggregate.js";
+import { average, fractionOf } from "./bind-aggregate.js";
 import type { Binder } from "./binder.js";
 
 const WINDOW_PREFIX = innerName("window ");
@@ -54,8 +54,6 @@ const UP_TO_PEERS: WindowFrame = {
 
 /** The sort key types that a RANGE frame with an offset supports. */
 const ORDERED_TYPES: readonly ValueType[] = ["i64", "f64", "timestamp", "interval"];
-
-type CallNode = SyntaxNode<"call">;
 
 /** `name` is the function's canonical name. */
 export function bindWindow(binder: Binder, node: CallNode, name: string, scope: Scope): Expression {
@@ -87,10 +85,10 @@ export function bindWindow(binder: Binder, node: CallNode, name: string, scope: 
   const window = {
     partition: written.partitionBy.map((key) => binder.bind(key, inside)),
     order,
-    frame: frameOf(binder, node, written, order, inside),
+    frame: frameOf(binder, written, order, inside),
   };
   const target = { name: SAME_AS.get(name) ?? name, operands: operandsOf(binder, node, name, inside) };
-  if (target.name === "avg") return average(binder, node, target.operands, window);
+  if (target.name === "avg") return average((name) => reference(binder, node, { ...target, name }, window));
   const fraction = NAMED_QUANTILES.get(name);
   return reference(binder, node, fraction === undefined ? target : asQuantile(binder, node, target, fraction), window);
 }
@@ -134,19 +132,12 @@ function operandsOf(binder: Binder, node: CallNode, name: string, scope: Scope):
   const condition = binder.predicate(filter, scope);
   return operands.map((operand, index) => {
     if (index > 0 || isNull(operand.expression)) return operand;
-    const { type } = operand.expression;
-    return { ...operand, expression: call("case", type, condition, operand.expression, literalOf(type, null)) };
+    return { ...operand, expression: nullUnless(condition, operand.expression) };
   });
 }
 
-/** Binds `avg` as the exact sum divided by the count, as for groups. */
-function average(binder: Binder, node: CallNode, operands: readonly Operand[], spec: WindowSpec): Expression {
-  const parts = ["sum", "count"].map((name) => reference(binder, node, { name, operands }, spec));
-  return call("div", "f64", ...parts.map((part) => (part.type === "f64" ? part : call("cast", "f64", part))));
-}
-
 function reference(binder: Binder, node: CallNode, { name, operands }: Target, spec: WindowSpec): Expression {
-  const typed = operands.map((operand, index) => typedOperand(binder, node, name, operand, index, operands));
+  const typed = operands.map((operand, index) => typedOperand(binder, node, { name, operands }, operand, index));
   const [first] = typed;
   const isDistinct = node.call.distinct && name === "count";
   const called = isDistinct ? "count_distinct" : name === "sum" && first?.type === "f64" ? "sum_doubles" : name;
@@ -206,16 +197,15 @@ const TAKES_FRACTION: ReadonlySet<string> = new Set(["quantile", "quantile_cont"
 function typedOperand(
   binder: Binder,
   node: CallNode,
-  name: string,
+  { name, operands }: Target,
   operand: Operand,
   index: number,
-  all: readonly Operand[],
 ): Expression {
   const { sql } = binder.context;
   if (windowFunction(name)?.integerArguments?.includes(index) === true) return converted(sql, operand, "i64");
   if (index === 1 && TAKES_FRACTION.has(name)) return literalOf("f64", fractionOf(binder, name, operand));
   if (name === "quantile" && operand.expression.type === "timestamp") return operand.expression;
-  const [first] = all;
+  const [first] = operands;
   // The default value of `lag` and `lead` takes the type of the first argument.
   if (index > 0 && first !== undefined) return converted(sql, operand, first.expression.type);
   const isNumeric = NUMERIC_FUNCTIONS.has(name);
@@ -231,18 +221,10 @@ function typedOperand(
   throw binder.failure("type-mismatch", operand.start, problem);
 }
 
-function frameOf(
-  binder: Binder,
-  node: CallNode,
-  { frame }: SyntaxWindow,
-  order: readonly SortKey[],
-  scope: Scope,
-): WindowFrame {
+function frameOf(binder: Binder, { frame }: SyntaxWindow, order: readonly SortKey[], scope: Scope): WindowFrame {
   if (frame === null) return order.length === 0 ? WHOLE : UP_TO_PEERS;
-  const bounds = [frame.start, frame.end].map((bound) => boundOf(binder, bound, frame.unit, order, scope));
-  const [start, end] = bounds;
-  if (start === undefined || end === undefined)
-    throw binder.failure("syntax", node.start, "a frame needs a start and an end");
+  const start = boundOf(binder, frame.start, frame.unit, order, scope);
+  const end = boundOf(binder, frame.end, frame.unit, order, scope);
   const isInvalid = start.kind === "unbounded-following" || end.kind === "unbounded-preceding";
   if (isInvalid || RANKS[start.kind] > RANKS[end.kind]) {
     throw binder.failure("syntax", frame.start.start, "the frame ends before it starts");

@@ -4,10 +4,8 @@ import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { type Operand, quoteOperand } from "../coerce.js";
 import { isLiteral, isNull, TYPE_NAMES } from "../literals.js";
-import type { SyntaxNode } from "../parsing/syntax.js";
+import type { CallNode } from "../parsing/syntax.js";
 import type { Binder } from "./binder.js";
-
-type CallNode = SyntaxNode<"call">;
 
 /** Checks that the pattern has the requested group. */
 export function checkGroup(binder: Binder, node: CallNode, pattern: Expression, group: Expression | undefined): void {

@@ -9,7 +9,7 @@ import type { AggregateCall, Expression } from "../../plan.js";
 import { call, connected } from "../canonical.js";
 import { isLiteral, literalOf } from "../literals.js";
 import type { TextRange } from "../parsing/syntax.js";
-import { contentOf, hasNumbers, valuesOf } from "../text-values.js";
+import { contentOf, hasNumbers, MIN_LONG_DOUBLE, valuesOf } from "../text-values.js";
 import type { Binder } from "./binder.js";
 
 /** The functions and aggregates whose result is whole if their operands are. */
@@ -33,16 +33,13 @@ function stringsIn(value: Expression, aggregates: readonly AggregateCall[]): rea
 
 const hasFraction = (number: Expression): Expression => call("ne", "bool", number, call("floor", "f64", number));
 
-/** From this magnitude on, several integers convert to the same double. */
-const MIN_LONG = literalOf("f64", 2 ** 53);
-
 function asInteger(binder: Binder, operand: Expression, range: TextRange): Expression {
   if (operand.type === "i64") return operand;
   const number = valuesOf(operand);
   const short = binder.compute("cast", "i64", [number], range);
   if (operand.type !== "string") return short;
   // Only long numbers are parsed again, so that a word counts as malformed once.
-  const isLong = call("ge", "bool", call("abs", "f64", number), MIN_LONG);
+  const isLong = call("ge", "bool", call("abs", "f64", number), MIN_LONG_DOUBLE);
   const long = call("cast", "i64", call("case", "string", isLong, operand, literalOf("string", null)));
   return call("coalesce", "i64", long, short);
 }

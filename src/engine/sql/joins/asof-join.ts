@@ -1,14 +1,13 @@
 /** Binds ASOF JOIN as a join that matches each left row with only the closest right row that meets an inequality. */
 
 import { QueryError } from "../../errors/query-error.js";
+import { SWAPPED } from "../canonical.js";
 import { isLiteral } from "../literals.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";
-import type { StatementContext } from "../selects/bind-select.js";
+import type { StatementContext } from "../scope.js";
 import type { Relation } from "../selects/relation.js";
 import { hashJoinRelation } from "./hash-join-relation.js";
 import { bindCondition, sideOf } from "./join-condition.js";
-
-const INEQUALITIES: ReadonlySet<string> = new Set(["lt", "le", "gt", "ge"]);
 
 /** Throws a QueryError. */
 export function asOfRelation(
@@ -27,7 +26,7 @@ export function asOfRelation(
   const [leftTime, rightTime] = [operands[sides.indexOf("left")], operands[rightIndex]];
   if (
     inequality?.kind !== "call" ||
-    !INEQUALITIES.has(inequality.function) ||
+    !SWAPPED.has(inequality.function) ||
     leftTime === undefined ||
     rightTime === undefined ||
     others.length > 1

@@ -12,9 +12,8 @@ import { lastStageOf, type MapPlan, type QueryPlan, type RowStage } from "../../
 import { TRUE } from "../canonical.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
-import { definitionOf } from "../scope.js";
+import { definitionOf, type StatementContext } from "../scope.js";
 import { RowKeys, rowPlans } from "../selects/bind-rows.js";
-import type { StatementContext } from "../selects/bind-select.js";
 import { filtered, type Relation } from "../selects/relation.js";
 import { shownFields } from "../selects/select-items.js";
 import { hashJoinRelation } from "./hash-join-relation.js";

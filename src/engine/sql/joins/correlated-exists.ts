@@ -5,11 +5,12 @@ import { innerName } from "../../plan.js";
 import { isLiteral, literalOf } from "../literals.js";
 import { dueSearch, underlyingLogs } from "../own-logs.js";
 import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
-import { FieldNames } from "../scope.js";
-import type { StatementContext } from "../selects/bind-select.js";
+import { leftJoinNode } from "../parsing/syntax.js";
+import { outputExpressions, ownParts } from "../parsing/syntax-parts.js";
+import { FieldNames, type StatementContext } from "../scope.js";
 import type { Relation } from "../selects/relation.js";
+import { withHiddenColumn } from "../selects/relation.js";
 import { isAggregated } from "../tree/expression-facts.js";
-import { groupKeysOf, partsOf, sortedExpressions } from "../tree/walk.js";
 import { bindJoin, type JoinedTable } from "./bind-join.js";
 import { bindCondition, conjuncts, sideOf } from "./join-condition.js";
 import { joinedWithKeys } from "./semi-join.js";
@@ -53,7 +54,7 @@ export function outerNameTest(
   const qualifiers = ownQualifiers(source);
   const aliases = items.flatMap(({ alias }) => alias ?? []);
   const isAlias = ({ qualifier, name }: SyntaxNode<"name">): boolean => qualifier === null && has(aliases, name);
-  const conditionNames = partsOf([where], (part) => "id" in part).filter((part) => part.kind === "name");
+  const conditionNames = ownParts([where]).filter((part) => part.kind === "name");
   const isOuterColumn = (node: SyntaxNode<"name">): boolean => {
     const { qualifier, name, start } = node;
     if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
@@ -87,19 +88,9 @@ function joinOf(
   const qualifiers = ownQualifiers(source);
   const isOuter = outerNameTest(statement, left, outer, query, sources);
   // Every name is tested, because any of them may need a search.
-  const outerNames = partsOf([where], (part) => "id" in part).filter((part) => part.kind === "name" && isOuter(part));
+  const outerNames = ownParts([where]).filter((part) => part.kind === "name" && isOuter(part));
   if (outerNames.length === 0) return undefined;
-  return {
-    kind: "join",
-    left,
-    right: { ...source, qualifiers },
-    keeps: "left",
-    on: where,
-    using: [],
-    qualifiers: [],
-    isCorrelated: true,
-    start,
-  };
+  return { ...leftJoinNode(left, { ...source, qualifiers }, where, start), isCorrelated: true };
 }
 
 /** Adds the column {@link existsName} for each correlated EXISTS of a SELECT. Throws a QueryError. */
@@ -109,14 +100,9 @@ export function withCorrelatedExists(
   source: Relation,
   sources: InnerSources,
 ): Relation {
-  const roots = [
-    select.where,
-    ...select.items.map(({ expression }) => expression),
-    ...groupKeysOf(select),
-    ...sortedExpressions(select.orderBy),
-  ];
+  const roots = [select.where, ...outputExpressions(select)];
   let left = source;
-  for (const node of partsOf(roots, (part) => "id" in part)) {
+  for (const node of ownParts(roots)) {
     const join = node.kind === "exists" ? joinOf(statement, select.source, left, node.query, sources) : undefined;
     if (join === undefined || node.kind !== "exists") continue;
     const name = existsName(node.query);
@@ -125,16 +111,13 @@ export function withCorrelatedExists(
       const kind = required === node ? ({ filter: "semi", keeps: "matches" } as const) : ({ filter: "anti" } as const);
       const kept = bindJoin(statement, { ...join, ...kind }, left, sources.table(join.right));
       const definition = literalOf("bool", required === node || null);
-      left = { ...kept, columns: [...kept.columns, { name, type: "bool", definition, isHidden: true }] };
+      left = withHiddenColumn(kept, { name, type: "bool", definition });
       continue;
     }
     const right = sources.relation(join.right);
     const condition = bindCondition(statement, join, left, right);
     if (right.areColumnsOpen || left.areColumnsOpen) {
-      left = {
-        ...left,
-        columns: [...left.columns, { name, type: "bool", definition: literalOf("bool", null), isHidden: true }],
-      };
+      left = withHiddenColumn(left, { name, type: "bool", definition: literalOf("bool", null) });
     } else if (
       condition.keys.length > 0 &&
       condition.others.every((other) => isLiteral(other) || sideOf(other) !== undefined)

@@ -9,19 +9,21 @@ import { isLiteral } from "../literals.js";
 import { dueSearch, logsAt } from "../own-logs.js";
 import { plainSelect } from "../parsing/parse-select.js";
 import {
+  binaryNode,
   callNode,
+  leftJoinNode,
   type SyntaxExpression,
-  type SyntaxJoin,
   type SyntaxNode,
   type SyntaxQuery,
   type SyntaxSelect,
+  tableNode,
 } from "../parsing/syntax.js";
-import { FieldNames, type OuterScope } from "../scope.js";
-import type { StatementContext } from "../selects/bind-select.js";
+import { outputExpressions, ownParts } from "../parsing/syntax-parts.js";
+import { FieldNames, type OuterScope, type StatementContext } from "../scope.js";
 import type { Relation } from "../selects/relation.js";
 import { functionOf, isAggregate, isWindowCall } from "../tree/expression-facts.js";
 import { derivedId, itemOf, nameNode, numberNode, rewritten, rewrittenItems } from "../tree/rewrite.js";
-import { groupKeysOf, partsOf, type SyntaxPart, sortedExpressions } from "../tree/walk.js";
+import { type SyntaxPart, sortedExpressions } from "../tree/walk.js";
 import { bindJoin } from "./bind-join.js";
 import { existsName, type InnerSources, outerNameTest, ownQualifiers } from "./correlated-exists.js";
 import { bindCondition, conjuncts } from "./join-condition.js";
@@ -48,8 +50,6 @@ interface Decorrelated {
 /** The aggregates that are 0 without rows. All others are NULL. */
 const COUNTS: ReadonlySet<string> = new Set(["count", "count_if", "approx_count_distinct"]);
 
-const ownParts = (roots: readonly (SyntaxPart | null)[]): readonly SyntaxPart[] =>
-  partsOf(roots, (part) => "id" in part);
 const keyName = ({ id }: SyntaxSelect, index: number): string => innerName(`subquery ${id} key ${index}`);
 
 const refusal = (sql: string, start: number, problem: string): QueryError =>
@@ -83,8 +83,7 @@ export function withCorrelatedValues(
   sources: InnerSources,
 ): SelectRows {
   const { items, where, groupBy, having, qualify, orderBy } = select;
-  const selected = items.map(({ expression }) => expression);
-  const roots = [where, having, qualify, ...selected, ...groupKeysOf(select), ...sortedExpressions(orderBy)];
+  const roots = [where, having, qualify, ...outputExpressions(select)];
   const values = new Map<SyntaxExpression, SyntaxExpression>();
   let rows = source;
   for (const node of ownParts(roots)) {
@@ -193,9 +192,7 @@ function hasRepeatedKeys({ subqueries }: StatementContext, table: SyntaxSelect, 
   const columnNames = table.items.map((_, index) => `column ${index}`);
   const keys = columnNames.slice(0, keyCount).map((name) => nameNode(name, range));
   const counts = keys.map((key) => callNode("count", [key], range));
-  const operands = counts.map(
-    (left): SyntaxExpression => ({ kind: "binary", operator: ">", left, right: numberNode(1, range), ...range }),
-  );
+  const operands = counts.map((count) => binaryNode(count, ">", numberNode(1, range), range));
   const repeated: SyntaxSelect = {
     ...plainSelect({ kind: "query", query: table, columnNames, qualifiers: [], start }),
     id: table.id + 1,
@@ -215,27 +212,11 @@ function joined(
 ): Relation {
   const { start } = query;
   const range = { start, end: start };
-  const operands = correlation.keys.map(
-    ({ outer }, index): SyntaxExpression => ({
-      kind: "binary",
-      operator: "=",
-      left: outer,
-      right: nameNode(keyName(query, index), outer),
-      ...range,
-    }),
+  const operands = correlation.keys.map(({ outer }, index) =>
+    binaryNode(outer, "=", nameNode(keyName(query, index), outer), range),
   );
-  const right = { kind: "query", query: table, columnNames: null, qualifiers: [], start } as const;
-  const on: SyntaxExpression = { kind: "and", operands, ...range };
-  const join: SyntaxJoin = {
-    kind: "join",
-    left: select.source,
-    right,
-    keeps: "left",
-    on,
-    using: [],
-    qualifiers: [],
-    start,
-  };
+  const right = tableNode(table, start);
+  const join = leftJoinNode(select.source, right, { kind: "and", operands, ...range }, start);
   const found = sources.table(right);
   const relation = {
     ...found.relation,

@@ -1,14 +1,14 @@
 /** Binds ON and USING, and divides them into join keys and other conditions. */
 
 import { QueryError } from "../../errors/query-error.js";
+import { fieldsOf } from "../../operators/dictionaries/string-uses.js";
 import { type ClosestMatch, type Expression, type FieldExpression, innerName, withFields } from "../../plan.js";
 import { flattened, isBool } from "../canonical.js";
 import { type Operand, unify } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { comparableLists } from "../expressions/bind-lists.js";
 import type { SyntaxExpression, SyntaxJoin, SyntaxNode } from "../parsing/syntax.js";
-import { definitionOf, type FieldName, FieldNames, type Scope } from "../scope.js";
-import type { StatementContext } from "../selects/bind-select.js";
+import { definitionOf, type FieldName, FieldNames, plainContext, type StatementContext, scopeOf } from "../scope.js";
 import type { Relation } from "../selects/relation.js";
 import { asIntegerKey, contentOf, hasNumbers, holdsOf } from "../text-values.js";
 import { tablesOf, unshadowed } from "./join-columns.js";
@@ -24,7 +24,7 @@ export interface JoinCondition {
   readonly closest?: ClosestMatch;
 }
 
-const ON: Scope = { clause: "ON", aggregates: false, windows: false, aliases: "last", within: [] };
+const ON = scopeOf("ON");
 const RIGHT_MARK = innerName("right ");
 
 /** Returns the placeholder for a column of the right side. */
@@ -40,12 +40,9 @@ export const rightIndexOf = ({ name }: { readonly name: string }): number | unde
 
 /** Returns the only side that an expression reads, or undefined if it reads both or neither. */
 export function sideOf(expression: Expression): JoinSide | undefined {
-  const sides = new Set<JoinSide>();
-  const visit = (part: Expression): void => {
-    if (part.kind === "field") sides.add(rightIndexOf(part) === undefined ? "left" : "right");
-    if (part.kind === "call") part.arguments.forEach(visit);
-  };
-  visit(expression);
+  const sides = new Set(
+    fieldsOf(expression).map((field): JoinSide => (rightIndexOf(field) === undefined ? "left" : "right")),
+  );
   return sides.size === 1 ? [...sides][0] : undefined;
 }
 
@@ -69,15 +66,7 @@ export function bindCondition(
   });
   const tables = tablesOf(join, left, placeholders);
   const binderOf = (fields: FieldNames): ExpressionBinder =>
-    new ExpressionBinder({
-      ...statement,
-      fields,
-      qualifiers: new Set(tables.keys()),
-      aliases: new Map(),
-      aggregates: [],
-      windows: [],
-      windowNamed: (window) => window,
-    });
+    new ExpressionBinder(plainContext(statement, fields, tables.keys()));
   const areOpen = left.areColumnsOpen || right.areColumnsOpen;
   const inner = new FieldNames(placeholders);
   const visible =

@@ -8,7 +8,7 @@ import { type ConstantColumn, type ConstantTable, columnOfValues, valueAt } from
 import { exactReader } from "../../finish/evaluate.js";
 import { lookupTable } from "../../functions/scalar/lookup.js";
 import { type Expression, withFields } from "../../plan.js";
-import { call, connected, negated, TRUE } from "../canonical.js";
+import { call, connected, negated, nullUnless, TRUE } from "../canonical.js";
 import { literalOf } from "../literals.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
@@ -80,7 +80,7 @@ export class Lookup {
       const value = values[index] ?? literalOf(column.type, null);
       const { type } = value;
       const isAlways = isInner || this.#others.length === 0;
-      const definition = isAlways ? value : call("case", type, holds, value, literalOf(type, null));
+      const definition = isAlways ? value : nullUnless(holds, value);
       const content = definition.kind === "call" ? column.holds : undefined;
       return { ...column, type, definition: { ...definition, ...(content && { holds: content }) } };
     });

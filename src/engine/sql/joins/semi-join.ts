@@ -5,9 +5,11 @@
 
 import { type CallExpression, type Expression, innerName } from "../../plan.js";
 import { connected } from "../canonical.js";
-import type { SyntaxExpression, SyntaxJoin, SyntaxNode, SyntaxSource } from "../parsing/syntax.js";
-import type { StatementContext } from "../selects/bind-select.js";
+import type { SyntaxJoin, SyntaxNode, SyntaxSource } from "../parsing/syntax.js";
+import { binaryNode, leftJoinNode, tableNode } from "../parsing/syntax.js";
+import type { StatementContext } from "../scope.js";
 import { type BoundQuery, filtered, queryRelation, type Relation } from "../selects/relation.js";
+import { nameNode } from "../tree/rewrite.js";
 import { hashJoinRelation } from "./hash-join-relation.js";
 import { bindCondition, type JoinCondition, rightField, sideOf, withRightColumns } from "./join-condition.js";
 
@@ -25,12 +27,10 @@ export function semiJoinRelation(
   node: SyntaxNode<"in-query">,
   list: BoundQuery,
 ): Relation | undefined {
-  const { start, end, query } = node;
+  const { start, query } = node;
   const name = foundValueName(node);
-  const value: SyntaxExpression = { kind: "name", qualifier: null, name, start, end };
-  const on: SyntaxExpression = { kind: "binary", operator: "=", left: node.operand, right: value, start, end };
-  const right = { kind: "query", query, columnNames: null, qualifiers: [], start } as const;
-  const join: SyntaxJoin = { kind: "join", left: source, right, keeps: "left", on, using: [], qualifiers: [], start };
+  const on = binaryNode(node.operand, "=", nameNode(name, node), node);
+  const join = leftJoinNode(source, tableNode(query, start), on, start);
   const values = queryRelation(list, [name]);
   const [key] = bindCondition(statement, join, left, values).keys;
   if (key === undefined || (key.right.type === "timestamp" && statement.zone !== undefined)) return undefined;

@@ -9,15 +9,19 @@ import { columnsOf, tablesOf } from "../joins/join-columns.js";
 import { inJoinOrder } from "../joins/join-order.js";
 import { elementOf, listOf } from "../json-values.js";
 import type { SyntaxExpression, SyntaxFunction, SyntaxJoin, SyntaxNode, SyntaxSelect } from "../parsing/syntax.js";
+import { leftJoinNode } from "../parsing/syntax.js";
+import { outputExpressions } from "../parsing/syntax-parts.js";
 import type { FieldName } from "../scope.js";
+import { type StatementContext, scopeOf } from "../scope.js";
 import { POSITION } from "../selects/bind-rows.js";
-import { rowBinder, rowScope, type StatementContext } from "../selects/bind-select.js";
+import { rowBinder } from "../selects/bind-select.js";
 import { bindSeries } from "../selects/bind-series.js";
 import { bindValues } from "../selects/bind-values.js";
 import type { Relation } from "../selects/relation.js";
+import { withHiddenColumn } from "../selects/relation.js";
 import { holdsOf } from "../text-values.js";
 import { functionOf, isWindowCall, normalized } from "../tree/expression-facts.js";
-import { groupKeysOf, partsOf, sortedExpressions } from "../tree/walk.js";
+import { partsOf } from "../tree/walk.js";
 import type { JoinedTable } from "./bind-join.js";
 
 /** Each one needs a sort key, and multiplies the rows. */
@@ -40,7 +44,7 @@ function unnested(
   const [operand, other] = operands;
   if (operand === undefined || other !== undefined)
     throw binder.failure("type-mismatch", start, "unnest() takes one list");
-  const written = binder.operand(operand, rowScope("unnest(); compute it in a subquery"));
+  const written = binder.operand(operand, scopeOf("unnest(); compute it in a subquery"));
   const list = jsonOperand(binder, written);
   const name = `unnest(${quoteOperand(binder.context.sql, written)}) at ${start}`;
   const unnest: Unnest = {
@@ -128,11 +132,7 @@ export function withSelectedUnnests(statement: StatementContext, select: SyntaxS
     partsOf(roots, (part) => "id" in part || isAggregateName(functionOf(part)));
   const callsIn = (roots: readonly SyntaxExpression[]): readonly SyntaxNode<"call">[] =>
     ownParts(roots).filter((part): part is SyntaxNode<"call"> => functionOf(part) === "unnest");
-  const roots = [
-    ...select.items.map(({ expression }) => expression),
-    ...groupKeysOf(select),
-    ...sortedExpressions(select.orderBy),
-  ];
+  const roots = outputExpressions(select);
   const elements = new Map<string, Unnested["element"]>();
   let relation = source;
   for (const node of callsIn(roots).toReversed()) {
@@ -160,10 +160,7 @@ export function withSelectedUnnests(statement: StatementContext, select: SyntaxS
       ));
       elements.set(normalized(node), element);
     }
-    relation = {
-      ...relation,
-      columns: [...relation.columns, { ...element, name: unnestedName(node), isHidden: true }],
-    };
+    relation = withHiddenColumn(relation, { ...element, name: unnestedName(node) });
   }
   return relation;
 }
@@ -176,17 +173,8 @@ export function functionTable(
 ): JoinedTable {
   const oneRow = tableOf([], [[]]);
   if (source.name === "unnest") {
-    const { qualifiers, start } = source;
-    const join = {
-      kind: "join",
-      left: { ...source, qualifiers: [] },
-      right: source,
-      keeps: "matches",
-      on: null,
-      using: [],
-      qualifiers,
-      start,
-    } as const;
+    const cross = leftJoinNode({ ...source, qualifiers: [] }, source, null, source.start);
+    const join = { ...cross, keeps: "matches", qualifiers: source.qualifiers } as const;
     return { relation: unnestJoin(statement, join, source, oneRow) };
   }
   if (source.name === "values") {

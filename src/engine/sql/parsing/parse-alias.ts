@@ -4,7 +4,7 @@ import { RESERVED_WORDS } from "./parse-primary.js";
 import type { TokenCursor } from "./token-cursor.js";
 
 /** Keywords to suggest for a misspelled word in place of an alias. */
-const CLAUSES = ["FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "OFFSET"];
+export const CLAUSES = ["FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "OFFSET"];
 
 /**
  * Consumes a bare name after an expression or table. Two words in a row are more likely a misspelled keyword than an
@@ -16,9 +16,7 @@ export function takeAlias(cursor: TokenCursor): string | null {
   if (token.kind !== "word" || RESERVED_WORDS.has(token.text.toLowerCase())) return null;
   const after = cursor.peek(1);
   const isMisspelled = after.text.toLowerCase() === "by" || !RESERVED_WORDS.has(after.text.toLowerCase());
-  if (after.kind === "word" && isMisspelled) {
+  if ((after.kind === "word" && isMisspelled) || after.kind === "string")
     throw cursor.unexpected("expected a comma or a clause", CLAUSES);
-  }
-  if (after.kind === "string") throw cursor.unexpected("expected a comma or a clause", CLAUSES);
   return cursor.next().text;
 }

@@ -10,29 +10,15 @@ import { parseTypeName } from "./parse-type-name.js";
 import { type BinaryOperator, callNode, type SyntaxExpression, type SyntaxNode } from "./syntax.js";
 import { MAX_NESTING, type TokenCursor } from "./token-cursor.js";
 
-const COMPARISONS: ReadonlyMap<string, BinaryOperator> = new Map([
-  ["=", "="],
-  ["==", "="],
-  ["<>", "<>"],
-  ["!=", "<>"],
-  ["<", "<"],
-  ["<=", "<="],
-  [">", ">"],
-  [">=", ">="],
-]);
-const ADDITIVE: ReadonlyMap<string, BinaryOperator> = new Map([
-  ["+", "+"],
-  ["-", "-"],
-]);
-const CONCATENATION: ReadonlyMap<string, BinaryOperator> = new Map([["||", "||"]]);
+const operators = (...symbols: readonly BinaryOperator[]): Map<string, BinaryOperator> =>
+  new Map(symbols.map((symbol) => [symbol, symbol]));
+
+const COMPARISONS = operators("=", "<>", "<", "<=", ">", ">=").set("==", "=").set("!=", "<>");
+const ADDITIVE = operators("+", "-");
+const CONCATENATION = operators("||");
 /** The regular expression operators. */
 const MATCHING: ReadonlySet<string> = new Set(["~", "!~", "~*", "!~*"]);
-const MULTIPLICATIVE: ReadonlyMap<string, BinaryOperator> = new Map([
-  ["*", "*"],
-  ["/", "/"],
-  ["//", "//"],
-  ["%", "%"],
-]);
+const MULTIPLICATIVE = operators("*", "/", "//", "%");
 
 export const parseExpression = (cursor: TokenCursor): SyntaxExpression => cursor.nested(() => parseChain(cursor, "or"));
 
@@ -190,13 +176,7 @@ function escapedLike(
   };
 }
 
-export function parseList(cursor: TokenCursor): readonly SyntaxExpression[] {
-  cursor.expectSymbol("(");
-  const candidates = [parseExpression(cursor)];
-  while (cursor.takeSymbol(",")) candidates.push(parseExpression(cursor));
-  cursor.expectSymbol(")");
-  return candidates;
-}
+export const parseList = (cursor: TokenCursor): readonly SyntaxExpression[] => cursor.enclosedList(parseExpression);
 
 const parseConcatenation = (cursor: TokenCursor): SyntaxExpression => parseBinary(cursor, CONCATENATION, parseSum);
 const parseSum = (cursor: TokenCursor): SyntaxExpression => parseBinary(cursor, ADDITIVE, parseProduct);

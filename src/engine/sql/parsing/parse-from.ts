@@ -140,15 +140,7 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxJoin {
 
 /** Parses a column list such as `(a, b)`. Returns null if there is none. */
 export function parseColumnNames(cursor: TokenCursor): readonly string[] | null {
-  if (!cursor.takeSymbol("(")) return null;
-  const names: string[] = [];
-  do {
-    const token = cursor.peek();
-    if (token.kind !== "word" && token.kind !== "name") throw cursor.unexpected("expected the name of a column");
-    names.push(cursor.next().text);
-  } while (cursor.takeSymbol(","));
-  cursor.expectSymbol(")");
-  return names;
+  return cursor.isSymbol("(") ? cursor.enclosedList(() => cursor.expectName("expected the name of a column")) : null;
 }
 
 const ROW_FUNCTIONS = ["unnest", "generate_series", "range"] as const;
@@ -214,11 +206,7 @@ function parseRelation(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
     const help = "write the files in single quotes: FROM 'logs/*.log'";
     throw cursor.failure("not-supported", `FROM ${token.text}(…) is not supported; ${help}`);
   }
-  if (token.kind === "string") {
-    const from = quotedFiles(cursor);
-    cursor.next();
-    return logs(from);
-  }
+  if (token.kind === "string") return logs(quotedFiles(cursor));
   if ((token.kind !== "word" && token.kind !== "name") || RESERVED_WORDS.has(token.text.toLowerCase())) {
     throw cursor.unexpected("expected FROM logs or FROM 'files' in single quotes");
   }
@@ -255,13 +243,8 @@ function registerLogs(cursor: TokenCursor, logs: Omit<SyntaxLogs, "kind" | "star
 function parseTableFunction(cursor: TokenCursor): string | null {
   cursor.next();
   cursor.next();
-  let from: string | null = null;
-  if (cursor.peek().kind === "string") {
-    from = quotedFiles(cursor);
-    cursor.next();
-  } else {
-    cursor.takeKeywords("logs");
-  }
+  const from = cursor.peek().kind === "string" ? quotedFiles(cursor) : null;
+  if (from === null) cursor.takeKeywords("logs");
   cursor.expectSymbol(")");
   return from;
 }
@@ -269,5 +252,5 @@ function parseTableFunction(cursor: TokenCursor): string | null {
 function quotedFiles(cursor: TokenCursor): string {
   const { text } = cursor.peek();
   if (text === "") throw cursor.failure("unknown-table", "FROM names no files; write FROM 'dir/*.log'");
-  return text;
+  return cursor.next().text;
 }

@@ -50,10 +50,7 @@ function parseSets(cursor: TokenCursor): Sets | undefined {
   if (cursor.isSymbol("(", 1) && cursor.takeKeywords("cube"))
     return parseList(cursor).reduce<Sets>((sets, node) => product(cursor, sets, [keysOf(node), []]), [[]]);
   if (!cursor.takeKeywords("grouping", "sets")) return undefined;
-  cursor.expectSymbol("(");
-  const sets: Sets[] = [];
-  do sets.push(cursor.nested(() => parseSets(cursor)) ?? [keysOf(parseExpression(cursor))]);
-  while (cursor.takeSymbol(","));
-  cursor.expectSymbol(")");
-  return sets.flat();
+  return cursor
+    .enclosedList((): Sets => cursor.nested(() => parseSets(cursor)) ?? [keysOf(parseExpression(cursor))])
+    .flat();
 }

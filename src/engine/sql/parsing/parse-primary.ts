@@ -2,11 +2,9 @@
 
 import { type PlainCall, readArguments } from "./call-arguments.js";
 import { parseTypeName } from "./parse-type-name.js";
-import { parseOrderBy, parseWindow } from "./parse-window.js";
-import { callNode, type SyntaxCall, type SyntaxExpression, type SyntaxQuery } from "./syntax.js";
+import { parseOrderBy, parseWindow, type ReadExpression } from "./parse-window.js";
+import { callNode, type SyntaxExpression, type SyntaxQuery } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
-
-type ReadExpression = (cursor: TokenCursor) => SyntaxExpression;
 
 /** These words end an expression, so they must be quoted to be used as names. */
 export const RESERVED_WORDS: ReadonlySet<string> = new Set(
@@ -42,12 +40,8 @@ function parseParentheses(cursor: TokenCursor, readExpression: ReadExpression): 
   const { start } = cursor.peek();
   if (isQueryAhead(cursor, 1))
     return { kind: "subquery", query: parseOperandQuery(cursor), start, end: cursor.lastEnd };
-  cursor.expectSymbol("(");
-  const inner = readExpression(cursor);
-  const values = [inner];
-  while (cursor.takeSymbol(",")) values.push(readExpression(cursor));
-  cursor.expectSymbol(")");
-  return values.length === 1 ? inner : { kind: "row", values, start, end: cursor.lastEnd };
+  const values = cursor.enclosedList(readExpression);
+  return values.length === 1 ? values[0] : { kind: "row", values, start, end: cursor.lastEnd };
 }
 
 /** Returns whether a query starts `ahead` tokens from here. */
@@ -60,7 +54,7 @@ export const isValuesAhead = (cursor: TokenCursor, ahead: number): boolean =>
 /** Parses `(SELECT …)`. */
 export function parseSubquery(cursor: TokenCursor): SyntaxQuery {
   cursor.expectSymbol("(");
-  const query = cursor.readQuery();
+  const query = cursor.queries.read(cursor);
   cursor.expectSymbol(")");
   return query;
 }
@@ -85,7 +79,7 @@ function parseWord(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   }
   if ((word === "current_timestamp" || word === "current_date") && !cursor.isSymbol("(", 1)) {
     cursor.next();
-    return { kind: "call", call: { ...NO_ARGUMENTS, name: word }, ...range };
+    return callNode(word, [], range);
   }
   if (word === "array" && cursor.isSymbol("[", 1) && !isSubscriptAhead(cursor)) {
     cursor.next();
@@ -108,14 +102,6 @@ function isSubscriptAhead(cursor: TokenCursor): boolean {
   }
   return true;
 }
-
-const NO_ARGUMENTS: Omit<SyntaxCall, "name"> = {
-  arguments: [],
-  star: false,
-  distinct: false,
-  filter: null,
-  over: null,
-};
 
 function parseTypedLiteral(cursor: TokenCursor): SyntaxExpression | undefined {
   const { start } = cursor.peek();
@@ -159,17 +145,13 @@ function parseName(cursor: TokenCursor): SyntaxExpression {
 }
 
 /** Parses the name after a dot. */
-export function parseKey(cursor: TokenCursor): string {
-  const { kind } = cursor.peek();
-  if (kind !== "word" && kind !== "name") throw cursor.unexpected(`expected a column after "${cursor.peek(-2).text}."`);
-  return cursor.next().text;
-}
+export const parseKey = (cursor: TokenCursor): string =>
+  cursor.expectName(`expected a column after "${cursor.peek(-2).text}."`);
 
 /** Parses `[a, b]`. */
 function parseListValue(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
   const { start } = cursor.next();
-  const values = cursor.isSymbol("]") ? [] : [readExpression(cursor)];
-  while (cursor.takeSymbol(",")) values.push(readExpression(cursor));
+  const values = cursor.isSymbol("]") ? [] : cursor.list(readExpression);
   return callNode("list_value", values, { start, end: cursor.expectSymbol("]").end });
 }
 
@@ -214,11 +196,7 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   if (isQueryAhead(cursor, 0)) throw cursor.failure("syntax", "a subquery needs its own parentheses");
   const readers = { expression: () => readExpression(cursor), primary: () => parsePrimary(cursor, readExpression) };
   const plain = star ? { name: written, arguments: [] } : readArguments(written, cursor, readers);
-  let orderBy: SyntaxCall["orderBy"];
-  if (cursor.takeKeywords("order")) {
-    cursor.expectKeyword("by");
-    orderBy = parseOrderBy(cursor, readExpression);
-  }
+  const orderBy = cursor.takeWithBy("order") ? parseOrderBy(cursor, readExpression) : undefined;
   refuseIgnoreNulls(cursor);
   cursor.expectSymbol(")");
   refuseIgnoreNulls(cursor);

@@ -1,10 +1,11 @@
 /** Parses a statement: WITH, set operations, and ORDER BY and LIMIT. Subqueries use the same code. */
 
 import { refuseOtherLanguage } from "./other-dialects.js";
+import { CLAUSES } from "./parse-alias.js";
 import { parseExpression } from "./parse-expression.js";
 import { parseColumnNames } from "./parse-from.js";
 import { isQueryAhead, isValuesAhead, parseSubquery } from "./parse-primary.js";
-import { CLAUSE_ORDER, CLAUSES, NO_TAIL, parseSelect, parseTail, parseValues, refuseRest } from "./parse-select.js";
+import { CLAUSE_ORDER, NO_TAIL, parseSelect, parseTail, parseValues, refuseRest } from "./parse-select.js";
 import type { NamedQuery, SyntaxIntersectOrExcept, SyntaxLogs, SyntaxQuery, SyntaxSource } from "./syntax.js";
 import { type QueryReader, TokenCursor } from "./token-cursor.js";
 
@@ -219,9 +220,7 @@ class StatementReader implements QueryReader {
       throw cursor.failure("not-supported", "WITH RECURSIVE is not supported: a CTE cannot refer to itself");
     }
     do {
-      const token = cursor.peek();
-      if (token.kind !== "word" && token.kind !== "name") throw cursor.unexpected("expected a name for the query");
-      const name = cursor.next().text;
+      const name = cursor.expectName("expected a name for the query");
       const columnNames = parseColumnNames(cursor);
       cursor.expectKeyword("as");
       if (!cursor.takeKeywords("not", "materialized")) cursor.takeKeywords("materialized");

@@ -19,7 +19,6 @@ import type {
 } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 
-export const CLAUSES = ["FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "OFFSET"];
 export const CLAUSE_ORDER = "SELECT, FROM, WHERE, GROUP BY, HAVING, ORDER BY, LIMIT";
 
 /** Unsupported keywords that can follow FROM or end a query, with their names in messages. */
@@ -59,9 +58,14 @@ const ALL_COLUMNS: SelectList = { items: [], stars: [{ start: 0, end: 0, before:
 export function parseValues(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
   const { start } = cursor.next();
   cursor.queries.noteWindow();
-  const rows: SyntaxExpression[] = [];
-  do rows.push({ kind: "row", start: cursor.peek().start, values: parseList(cursor), end: cursor.lastEnd });
-  while (cursor.takeSymbol(","));
+  const rows = cursor.list(
+    (): SyntaxExpression => ({
+      kind: "row",
+      start: cursor.peek().start,
+      values: parseList(cursor),
+      end: cursor.lastEnd,
+    }),
+  );
   const table = { columnNames: null, qualifiers: [], start };
   return {
     ...plainSelect({ kind: "function", name: "values", arguments: rows, hasOrdinality: false, ...table }),
@@ -96,7 +100,7 @@ function parseClauses(
   refuseRest(cursor);
   const [where, wherePlace] = parseCondition(cursor, "where");
   const [grouping, groupPlace] = placed(cursor, 2, () =>
-    takeWithBy(cursor, "group") ? parseGroupBy(cursor) : { groupBy: [] },
+    cursor.takeWithBy("group") ? parseGroupBy(cursor) : { groupBy: [] },
   );
   const [having, havingPlace] = parseCondition(cursor, "having");
   const windows = new Map<string, SyntaxWindow>();
@@ -132,7 +136,7 @@ export const NO_TAIL: SyntaxTail = { orderBy: [], limit: null, offset: 0 };
 /** Parses ORDER BY, LIMIT and OFFSET. */
 export function parseTail(cursor: TokenCursor): SyntaxTail {
   const start = cursor.lastEnd;
-  const orderBy = takeWithBy(cursor, "order") ? parseOrderBy(cursor, parseExpression) : [];
+  const orderBy = cursor.takeWithBy("order") ? parseOrderBy(cursor, parseExpression) : [];
   const end = cursor.lastEnd;
   const counts = parseLimit(cursor);
   return { orderBy, ...counts, tailPlaces: { orderBy: { start, end }, limit: { start: end, end: cursor.lastEnd } } };
@@ -180,11 +184,7 @@ function parseExcluded(cursor: TokenCursor): readonly string[] {
   const isExcept = cursor.isKeyword("except") && cursor.isSymbol("(", 1) && !isQueryAhead(cursor, 2);
   if (!isExcept && !cursor.isKeyword("exclude")) return [];
   cursor.next();
-  const listed = parseColumnNames(cursor);
-  if (listed !== null) return listed;
-  const token = cursor.peek();
-  if (token.kind !== "word" && token.kind !== "name") throw cursor.unexpected("expected the name of a column");
-  return [cursor.next().text];
+  return parseColumnNames(cursor) ?? [cursor.expectName("expected the name of a column")];
 }
 
 function parseItem(cursor: TokenCursor): SyntaxItem {
@@ -192,19 +192,10 @@ function parseItem(cursor: TokenCursor): SyntaxItem {
   const expression = parseExpression(cursor);
   const range = { start, end: cursor.lastEnd };
   if (cursor.takeKeywords("as")) {
-    const token = cursor.peek();
-    if (token.kind === "string") throw cursor.unexpected("expected a name after AS, either bare or in double quotes");
-    if (token.kind !== "word" && token.kind !== "name") throw cursor.unexpected("expected a name after AS");
-    return { expression, alias: cursor.next().text, ...range };
+    const form = cursor.peek().kind === "string" ? ", either bare or in double quotes" : "";
+    return { expression, alias: cursor.expectName(`expected a name after AS${form}`), ...range };
   }
   return { expression, alias: takeAlias(cursor), ...range };
-}
-
-/** Consumes `GROUP BY` or `ORDER BY`, and reports a missing BY. */
-function takeWithBy(cursor: TokenCursor, keyword: string): boolean {
-  if (!cursor.takeKeywords(keyword)) return false;
-  cursor.expectKeyword("by");
-  return true;
 }
 
 function parseLimit(cursor: TokenCursor): { limit: number | null; offset: number } {

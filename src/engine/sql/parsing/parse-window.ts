@@ -3,32 +3,19 @@
 import type { SyntaxExpression, SyntaxFrame, SyntaxFrameBound, SyntaxSortKey, SyntaxWindow } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 
-type ReadExpression = (cursor: TokenCursor) => SyntaxExpression;
+export type ReadExpression = (cursor: TokenCursor) => SyntaxExpression;
 
 /** Parses the window after OVER, or after a name in the WINDOW clause. */
 export function parseWindow(cursor: TokenCursor, readExpression: ReadExpression): SyntaxWindow {
   const { start } = cursor.peek();
   const none = { partitionBy: [], orderBy: [], frame: null, start };
-  if (!cursor.isSymbol("(")) {
-    const token = cursor.peek();
-    if (token.kind !== "word" && token.kind !== "name") throw cursor.unexpected("expected a window: (PARTITION BY …)");
-    return { ...none, base: cursor.next().text };
-  }
+  if (!cursor.isSymbol("(")) return { ...none, base: cursor.expectName("expected a window: (PARTITION BY …)") };
   cursor.expectSymbol("(");
   const first = cursor.peek();
   const isBase = first.kind === "name" || (first.kind === "word" && !CLAUSE_KEYWORDS.has(first.text.toLowerCase()));
   const base = isBase ? cursor.next().text : null;
-  const partitionBy: SyntaxExpression[] = [];
-  if (cursor.takeKeywords("partition")) {
-    cursor.expectKeyword("by");
-    do partitionBy.push(readExpression(cursor));
-    while (cursor.takeSymbol(","));
-  }
-  let orderBy: readonly SyntaxSortKey[] = [];
-  if (cursor.takeKeywords("order")) {
-    cursor.expectKeyword("by");
-    orderBy = parseOrderBy(cursor, readExpression);
-  }
+  const partitionBy = cursor.takeWithBy("partition") ? cursor.list(readExpression) : [];
+  const orderBy = cursor.takeWithBy("order") ? parseOrderBy(cursor, readExpression) : [];
   const frame = parseFrame(cursor, readExpression);
   cursor.expectSymbol(")");
   return { base, partitionBy, orderBy, frame, start };
@@ -60,14 +47,12 @@ function parseBound(cursor: TokenCursor, readExpression: ReadExpression): Syntax
 }
 
 export function parseOrderBy(cursor: TokenCursor, readExpression: ReadExpression): readonly SyntaxSortKey[] {
-  const keys: SyntaxSortKey[] = [];
-  do {
+  return cursor.list((): SyntaxSortKey => {
     const expression = cursor.takeKeywords("all") ? "all" : readExpression(cursor);
     const descending = cursor.takeKeywords("desc");
     if (!descending) cursor.takeKeywords("asc");
     const nullsFirst = cursor.takeKeywords("nulls", "first");
     if (!nullsFirst) cursor.takeKeywords("nulls", "last");
-    keys.push({ expression, descending, nullsFirst });
-  } while (cursor.takeSymbol(","));
-  return keys;
+    return { expression, descending, nullsFirst };
+  });
 }

@@ -36,6 +36,17 @@ export const sortedExpressions = (keys: readonly SyntaxSortKey[]): readonly Synt
 export const groupKeysOf = ({ groupBy }: SyntaxSelect): readonly SyntaxExpression[] =>
   groupBy === "all" ? [] : groupBy;
 
+/** Like {@link partsOf}, but does not enter subqueries. */
+export const ownParts = (roots: readonly (SyntaxPart | null)[]): readonly SyntaxPart[] =>
+  partsOf(roots, (part) => "id" in part);
+
+/** Returns the expressions of the select list, GROUP BY and ORDER BY. */
+export const outputExpressions = (select: SyntaxSelect): readonly SyntaxExpression[] => [
+  ...select.items.map(({ expression }) => expression),
+  ...groupKeysOf(select),
+  ...sortedExpressions(select.orderBy),
+];
+
 function windowParts({ partitionBy, orderBy, frame }: SyntaxWindow): readonly SyntaxExpression[] {
   const bounds = frame === null ? [] : [frame.start, frame.end];
   const offsets = bounds.flatMap((bound) => ("offset" in bound ? [bound.offset] : []));

@@ -77,6 +77,8 @@ export type SyntaxExpression = TextRange &
 /** The expressions of one kind. */
 export type SyntaxNode<Kind extends SyntaxExpression["kind"]> = Extract<SyntaxExpression, { readonly kind: Kind }>;
 
+export type CallNode = SyntaxNode<"call">;
+
 export interface SyntaxCall {
   /** In lowercase. */
   readonly name: string;
@@ -280,3 +282,27 @@ export const callNode = (
   start,
   end,
 });
+
+export const binaryNode = (
+  left: SyntaxExpression,
+  operator: BinaryOperator,
+  right: SyntaxExpression,
+  { start, end }: TextRange,
+): SyntaxExpression => ({ kind: "binary", operator, left, right, start, end });
+
+/** Builds a subquery in FROM that has no alias. */
+export const tableNode = (query: SyntaxQuery, start: number): SyntaxTable => ({
+  kind: "query",
+  query,
+  columnNames: null,
+  qualifiers: [],
+  start,
+});
+
+/** Builds a LEFT JOIN that the query does not spell out. */
+export const leftJoinNode = (
+  left: SyntaxSource,
+  right: SyntaxJoin["right"],
+  on: SyntaxExpression | null,
+  start: number,
+): SyntaxJoin => ({ kind: "join", left, right, keeps: "left", on, using: [], qualifiers: [], start });

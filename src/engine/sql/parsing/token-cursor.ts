@@ -113,9 +113,33 @@ export class TokenCursor {
     return this.next();
   }
 
-  /** Parses a query, up to its closing parenthesis. */
-  readQuery(): SyntaxQuery {
-    return this.queries.read(this);
+  /** Consumes a bare or quoted name, and returns it. */
+  expectName(expectation: string): string {
+    const { kind } = this.peek();
+    if (kind !== "word" && kind !== "name") throw this.unexpected(expectation);
+    return this.next().text;
+  }
+
+  /** Consumes a clause's keyword and BY, as in `ORDER BY`, and reports a missing BY. */
+  takeWithBy(keyword: string): boolean {
+    if (!this.takeKeywords(keyword)) return false;
+    this.expectKeyword("by");
+    return true;
+  }
+
+  /** Parses one or more items, separated by commas. */
+  list<Item>(read: (cursor: TokenCursor) => Item): readonly [Item, ...Item[]] {
+    const items: [Item, ...Item[]] = [read(this)];
+    while (this.takeSymbol(",")) items.push(read(this));
+    return items;
+  }
+
+  /** Parses a list in parentheses. */
+  enclosedList<Item>(read: (cursor: TokenCursor) => Item): readonly [Item, ...Item[]] {
+    this.expectSymbol("(");
+    const items = this.list(read);
+    this.expectSymbol(")");
+    return items;
   }
 
   /** Runs `read` one level deeper. */

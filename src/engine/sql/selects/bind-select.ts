@@ -16,12 +16,20 @@ import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
 import { numberTypeOf } from "../json-values.js";
-import { isLiteral, isNull } from "../literals.js";
+import { isLiteral } from "../literals.js";
 import { nodeText } from "../node-text.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
-import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
-import { passedContentOf, sortedBy } from "../text-values.js";
-import { formOf } from "../time-forms.js";
+import {
+  type BindingContext,
+  type FieldName,
+  FieldNames,
+  plainContext,
+  type Scope,
+  type StatementContext,
+  scopeOf,
+} from "../scope.js";
+import { sortedBy } from "../text-values.js";
+import { traitsOf } from "../time-forms.js";
 import { resolvedKeys } from "../tree/class-divisions.js";
 import { isUngrouped } from "../tree/expression-facts.js";
 import { AggregateConversions } from "./aggregate-conversions.js";
@@ -32,12 +40,9 @@ import type { BoundQuery, Halves, Relation } from "./relation.js";
 import { type BoundItem, expandStars, outputColumns } from "./select-items.js";
 import { type SelectOutput, type SelectSteps, selectSteps } from "./select-steps.js";
 
-const scopeOf = (clause: string, aggregates: boolean, windows = false): Scope => {
-  return { clause, aggregates, windows, aliases: "last", within: [] };
-};
 const SELECT = scopeOf("SELECT", true, true);
-const WHERE = scopeOf("WHERE", false);
-const GROUP_BY = scopeOf("GROUP BY", false);
+const WHERE = scopeOf("WHERE");
+const GROUP_BY = scopeOf("GROUP BY");
 const HAVING = scopeOf("HAVING", true);
 const QUALIFY = scopeOf("QUALIFY", true, true);
 const ORDER_BY = scopeOf("ORDER BY", true, true);
@@ -52,24 +57,6 @@ interface BoundClauses {
   readonly qualify: Expression | null;
   readonly sortKeys: readonly SortKey[];
 }
-
-/** The context that all SELECTs of a statement share. */
-export type StatementContext = Pick<
-  BindingContext,
-  | "sql"
-  | "nowMs"
-  | "zone"
-  | "subqueries"
-  | "budget"
-  | "countries"
-  | "mayBeColumn"
-  | "mayHaveColumn"
-  | "onAlias"
-  | "perLog"
-  | "arrayKeys"
-  | "elementTypes"
-  | "groupsByNames"
->;
 
 /** Throws a QueryError. */
 export function bindSelect(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
@@ -131,21 +118,13 @@ const groupKeysOf = (select: SyntaxSelect): readonly SyntaxExpression[] =>
 const isPlain = ({ distinct, orderBy, limit, offset }: SyntaxSelect): boolean =>
   !distinct && orderBy.length === 0 && limit === null && offset === 0;
 
-/** Describes an output column to the enclosing query. A NULL column takes whatever type is needed. */
+/** Describes an output column to the enclosing query.  */
 function columnOf(
   binder: ExpressionBinder,
-  { name, expression }: OutputColumn,
+  { name, expression: { type } }: OutputColumn,
   bound: Expression | undefined,
 ): FieldName {
-  if (bound?.type === "string" && isNull(bound)) return { name, type: "string", holds: "nothing" };
-  const holds = bound && passedContentOf(bound);
-  const form = bound === undefined ? "moment" : formOf(bound, binder.context.aggregates);
-  return {
-    name,
-    type: expression.type,
-    ...(holds === undefined ? {} : { holds }),
-    ...(form === "moment" ? {} : { form }),
-  };
+  return { name, type, ...(bound && traitsOf(bound, binder.context.aggregates)) };
 }
 
 function bindClauses(binder: ExpressionBinder, select: SyntaxSelect, relation: Relation): BoundClauses {
@@ -263,9 +242,6 @@ function refuseQualify(binder: ExpressionBinder, { qualify }: SyntaxSelect): voi
   throw binder.failure("grouping", qualify.start, "QUALIFY needs a window function; use WHERE or HAVING");
 }
 
-/** The scope of an expression over one row, which messages call `clause`. */
-export const rowScope = (clause: string): Scope => scopeOf(clause, false);
-
 /** Returns a binder for expressions over the rows of a source, which may use the aliases of `items`. */
 export const rowBinder = (
   statement: StatementContext,
@@ -286,23 +262,14 @@ function contextOf(
   }
   const windowNamed = (window: SyntaxWindow, depth = 0): SyntaxWindow => {
     if (window.base === null) return window;
+    const refusal = (problem: string): QueryError => new QueryError("grouping", statement.sql, window.start, problem);
     const named = select.windows.get(window.base.toLowerCase());
-    if (named === undefined) {
-      const problem = `there is no window "${window.base}"; write WINDOW ${window.base} AS (…) after HAVING`;
-      throw new QueryError("grouping", statement.sql, window.start, problem);
-    }
-    if (depth === select.windows.size) {
-      throw new QueryError("grouping", statement.sql, window.start, `window "${window.base}" refers to itself`);
-    }
+    if (named === undefined)
+      throw refusal(`there is no window "${window.base}"; write WINDOW ${window.base} AS (…) after HAVING`);
+    if (depth === select.windows.size) throw refusal(`window "${window.base}" refers to itself`);
     const known = windowNamed(named, depth + 1);
-    if (window.partitionBy.length > 0 && known.partitionBy.length > 0) {
-      throw new QueryError(
-        "grouping",
-        statement.sql,
-        window.start,
-        `window "${window.base}" already has PARTITION BY; remove one`,
-      );
-    }
+    if (window.partitionBy.length > 0 && known.partitionBy.length > 0)
+      throw refusal(`window "${window.base}" already has PARTITION BY; remove one`);
     return {
       ...known,
       partitionBy: [...known.partitionBy, ...window.partitionBy],
@@ -310,16 +277,9 @@ function contextOf(
       frame: window.frame ?? known.frame,
     };
   };
-  return {
-    ...statement,
-    fields: new FieldNames(relation.columns, relation.areColumnsOpen, relation.tables),
-    qualifiers: new Set(relation.tables?.keys() ?? select.source.qualifiers.map((name) => name.toLowerCase())),
-    time: relation.time ?? undefined,
-    aliases,
-    aggregates: [],
-    windows: [],
-    windowNamed,
-  };
+  const fields = new FieldNames(relation.columns, relation.areColumnsOpen, relation.tables);
+  const qualifiers = relation.tables?.keys() ?? select.source.qualifiers.map((name) => name.toLowerCase());
+  return { ...plainContext(statement, fields, qualifiers), time: relation.time ?? undefined, aliases, windowNamed };
 }
 
 /** A key that is equal in all rows. Grouping by constants alone yields one group, or none if there are no rows. */

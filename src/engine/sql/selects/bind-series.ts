@@ -7,8 +7,8 @@ import { unifyTimeForms } from "../expressions/bind-zone.js";
 import type { Binder } from "../expressions/binder.js";
 import { isLiteral, literalOf } from "../literals.js";
 import type { SyntaxFunction } from "../parsing/syntax.js";
+import { scopeOf } from "../scope.js";
 import { zoneArguments } from "../time-forms.js";
-import { rowScope } from "./bind-select.js";
 
 /** Every thread and node holds a copy. A year has 527,040 minutes at most. */
 const MAX_SERIES_ROWS = 600_000;
@@ -25,7 +25,7 @@ export function bindSeries(binder: Binder, { name, arguments: written, start }: 
   const calendar = monthsOf(written[2]);
   const constant = (type: ValueType, value: bigint): Operand => ({ expression: literalOf(type, value), ...range });
   const operands = written.map((node, index) =>
-    calendar && index === 2 ? constant("interval", calendar.micros) : binder.operand(node, rowScope(`${name}()`)),
+    calendar && index === 2 ? constant("interval", calendar.micros) : binder.operand(node, scopeOf(`${name}()`)),
   );
   const isTime = operands.some(({ expression: { type } }) => type === "timestamp" || type === "interval");
   if (operands.length > 3 || (isTime && operands.length < 3)) {

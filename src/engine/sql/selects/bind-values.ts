@@ -8,9 +8,9 @@ import type { Binder } from "../expressions/binder.js";
 import { isNull, literalOf } from "../literals.js";
 import type { SyntaxFunction } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
+import { scopeOf } from "../scope.js";
 import { passedContentOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
-import { rowScope } from "./bind-select.js";
 
 export interface ValuesTable {
   /** Named `col0`, `col1` and so on, as in DuckDB. */
@@ -29,7 +29,7 @@ export function bindValues(binder: Binder, source: SyntaxFunction): ValuesTable 
     const problem = `this row of VALUES has ${odd.values.length} columns, but the first has ${first.length}`;
     throw binder.failure("grouping", odd.start, problem);
   }
-  const operands = written.map(({ values }) => values.map((value) => binder.operand(value, rowScope("VALUES"))));
+  const operands = written.map(({ values }) => values.map((value) => binder.operand(value, scopeOf("VALUES"))));
   const cells = first.map((_, index) =>
     unify(
       binder.context.sql,

@@ -8,16 +8,15 @@ import { sqlName } from "../../../base/sql-text.js";
 import { QueryError } from "../../errors/query-error.js";
 import { LEVELS, type Level, spellingsOf } from "../../formats/model/levels.js";
 import { type Expression, withFields } from "../../plan.js";
-import { call } from "../canonical.js";
+import { call, nullUnless } from "../canonical.js";
 import type { AppliedFields, CompileOptions } from "../compile-options.js";
 import { CUSTOM_COUNTRIES } from "../compile-options.js";
 import { ExpansionBudget } from "../expansion-budget.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
-import { isNull, literalOf } from "../literals.js";
+import { literalOf } from "../literals.js";
 import { definitionError, definitionQuery, parseDefinition } from "../parsing/parse-definition.js";
-import { definitionOf, type FieldName, FieldNames } from "../scope.js";
-import { passedContentOf } from "../text-values.js";
-import { formOf } from "../time-forms.js";
+import { definitionOf, type FieldName, FieldNames, plainContext, type StatementContext, scopeOf } from "../scope.js";
+import { traitsOf } from "../time-forms.js";
 import { checkFieldSet, fieldPlace, type ParsedField } from "../tree/check-field-set.js";
 
 const levelBranch = (level: Level): string =>
@@ -151,9 +150,7 @@ class SetBinder {
     const { name, type, isHidden, problem } = column;
     if (condition === undefined || problem !== undefined) return column;
     // CASE evaluates both branches, and a conversion must neither count nor fail on the values of other files.
-    const masked = (field: Expression): Expression =>
-      call("case", field.type, condition, field, literalOf(field.type, null));
-    const value = { ...column, definition: withFields(definitionOf(column), masked) };
+    const value = { ...column, definition: withFields(definitionOf(column), (field) => nullUnless(condition, field)) };
     const applies = { type: "bool", definition: condition } as const;
     const own = this.#guesses.get(name) ?? this.#guesses.synonym(name);
     if (own?.problem !== undefined) return own;
@@ -189,31 +186,24 @@ class SetBinder {
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     const text = definitionQuery(sql);
     const refuse = (): never => {
-      throw new Error("Assertion failed: a computed field has no subqueries or windows");
+      throw new Error("Assertion failed: a computed field has no subqueries");
     };
-    const binder = new ExpressionBinder({
+    const statement: StatementContext = {
       sql: text,
       nowMs: 0,
       zone: undefined,
       budget: new ExpansionBudget(text),
-      ...{ fields: new FieldNames(columns), qualifiers: new Set(), aliases: new Map(), aggregates: [], windows: [] },
-      ...{ windowNamed: refuse, subqueries: { value: refuse, list: refuse, exists: refuse } },
-      ...{ countries: countries?.toString(), mayBeColumn: undefined, onAlias: undefined },
+      subqueries: { value: refuse, list: refuse, exists: refuse },
+      countries: countries?.toString(),
       perLog,
-    });
-    const scope = {
-      clause: "a computed field",
-      aggregates: false,
-      windows: false,
-      aliases: "last",
-      within: [],
-    } as const;
-    return describedValue(binder.bind(parseDefinition(sql).expression, scope));
+    };
+    const binder = new ExpressionBinder(plainContext(statement, new FieldNames(columns)));
+    return describedValue(binder.bind(parseDefinition(sql).expression, scopeOf("a computed field")));
   }
 }
 
-function describedValue(definition: Expression): Value {
-  if (definition.type === "string" && isNull(definition)) return NOTHING;
-  const [holds, form] = [passedContentOf(definition), formOf(definition, [])];
-  return { type: definition.type, definition, ...(holds && { holds }), ...(form !== "moment" && { form }) };
-}
+const describedValue = (definition: Expression): Value => ({
+  type: definition.type,
+  definition,
+  ...traitsOf(definition, []),
+});

@@ -2,15 +2,13 @@
 
 import type { RowSequence, Value } from "../../../job/result.js";
 import { ConstantTable } from "../../constant-table.js";
+import { fitsI64 } from "../../functions/scalar/cast.js";
 import type { Expression } from "../../plan.js";
 import { call } from "../canonical.js";
 import { literalOf } from "../literals.js";
 import type { FieldName } from "../scope.js";
 
-const I64_BITS = 64;
-
-const isWide = (value: Value | undefined): boolean =>
-  typeof value === "bigint" && BigInt.asIntN(I64_BITS, value) !== value;
+const isWide = (value: Value | undefined): boolean => typeof value === "bigint" && !fitsI64(value);
 
 /** Converts each column that has an integer beyond 64 bits, such as a large sum, to doubles. */
 export function withoutWideIntegers(

@@ -1,7 +1,8 @@
 /** Rewrites DISTINCT ON as a window function. */
 
 import { QueryError } from "../../errors/query-error.js";
-import { callNode, type SyntaxExpression, type SyntaxSelect } from "../parsing/syntax.js";
+import { binaryNode, type SyntaxExpression, type SyntaxSelect } from "../parsing/syntax.js";
+import { numberNode, rowNumberNode } from "../tree/rewrite.js";
 
 /** Keeps the first row of each key, in the order of ORDER BY and then of the input. Throws a QueryError. */
 export function withoutDistinctOn(sql: string, select: SyntaxSelect): SyntaxSelect {
@@ -34,11 +35,5 @@ export function withoutDistinctOn(sql: string, select: SyntaxSelect): SyntaxSele
   );
   const over = { base: null, partitionBy: distinctOn.flatMap(resolved), orderBy, frame: null, start };
   const range = { start, end: start };
-  const number = callNode("row_number", [], range);
-  const left = { ...number, call: { ...number.call, over } };
-  return {
-    ...select,
-    distinct: false,
-    qualify: { kind: "binary", operator: "=", left, right: { kind: "number", text: "1", ...range }, ...range },
-  };
+  return { ...select, distinct: false, qualify: binaryNode(rowNumberNode(over), "=", numberNode(1, range), range) };
 }

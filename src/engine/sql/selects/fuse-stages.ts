@@ -5,6 +5,7 @@
 
 import { listedAggregate } from "../../functions/aggregates/aggregates.js";
 import { recordsPositions } from "../../functions/aggregates/listed-aggregate.js";
+import { withMapExpressions, withParts } from "../../functions/rewrite-expression.js";
 import type { AggregateCall, Expression, MapPlan, RowStage } from "../../plan.js";
 import { asFilter, connected, TRUE } from "../canonical.js";
 import { MAX_EXPRESSION_NODES, sizeOf } from "../expansion-budget.js";
@@ -21,18 +22,18 @@ export function fuseStages(first: RowStage, second: RowStage): RowStage | undefi
     second.columns.map(({ name }, index) => [name, definitionOf(finish.columns[index]?.expression, first.map)]),
   );
   let copiedNodes = 0;
-  const rewrite = (expression: Expression): Expression => {
-    if (expression.kind === "field") {
-      const definition = definitions.get(expression.name);
-      if (definition === undefined) throw new NeedsRows();
-      copiedNodes += sizeOf(definition);
-      if (copiedNodes > MAX_EXPRESSION_NODES) throw new NeedsRows();
-      return definition;
-    }
-    return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
+  const inline = (part: Expression): Expression | undefined => {
+    if (part.kind !== "field") return undefined;
+    const definition = definitions.get(part.name);
+    if (definition === undefined) throw new NeedsRows();
+    copiedNodes += sizeOf(definition);
+    if (copiedNodes > MAX_EXPRESSION_NODES) throw new NeedsRows();
+    return definition;
   };
   try {
-    return { ...first, map: mapOf(first.map, second.map, rewrite), finish: second.finish };
+    const map = withMapExpressions(second.map, (expression) => withParts(expression, inline));
+    const filter = asFilter(connected("and", [first.map.filter ?? TRUE, map.filter ?? TRUE]));
+    return { ...first, map: { filter, keys: map.keys, aggregates: map.aggregates }, finish: second.finish };
   } catch (error) {
     if (error instanceof NeedsRows) return undefined;
     throw error;
@@ -52,18 +53,4 @@ function definitionOf(expression: Expression | undefined, { keys }: MapPlan): Ex
   if (expression?.kind === "literal") return expression;
   const key = expression?.kind === "key" ? keys[expression.index] : undefined;
   return key?.kind === "position" ? undefined : key;
-}
-
-function mapOf(first: MapPlan, second: MapPlan, rewrite: (expression: Expression) => Expression): MapPlan {
-  const orNull = (expression: Expression | null): Expression | null => expression && rewrite(expression);
-  const conditions = [first.filter ?? TRUE, orNull(second.filter) ?? TRUE];
-  return {
-    filter: asFilter(connected("and", conditions)),
-    keys: second.keys.map(rewrite),
-    aggregates: second.aggregates.map((call) => ({
-      ...call,
-      argument: orNull(call.argument),
-      filter: orNull(call.filter),
-    })),
-  };
 }

@@ -6,7 +6,7 @@
 import { QueryError } from "../../errors/query-error.js";
 import { MAX_GROUPING_SETS } from "../parsing/parse-group-by.js";
 import { NO_TAIL, plainSelect } from "../parsing/parse-select.js";
-import { callNode, type SyntaxExpression, type SyntaxSelect, type SyntaxUnion } from "../parsing/syntax.js";
+import { callNode, type SyntaxExpression, type SyntaxSelect, type SyntaxUnion, tableNode } from "../parsing/syntax.js";
 import type { FieldNames } from "../scope.js";
 import { functionOf, isAggregate, isAggregated, namesIn, normalized } from "../tree/expression-facts.js";
 import { derivedId, itemOf, nameNode, numberNode, rewritten, rewrittenItems } from "../tree/rewrite.js";
@@ -74,7 +74,7 @@ class GroupingSets {
       ...NO_TAIL,
     };
     const { distinct, limit, offset } = select;
-    const groups = plainSelect({ kind: "query", query, columnNames: null, qualifiers: [], start });
+    const groups = plainSelect(tableNode(query, start));
     return { ...groups, id, distinct, limit, offset, ...clauses };
   }
 

@@ -1,5 +1,6 @@
 /** Fits a row query within the limit on keys, by packing the columns that are not sorted on into strings. */
 
+import { withParts } from "../../functions/rewrite-expression.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { call } from "../canonical.js";
 import { literalOf } from "../literals.js";
@@ -24,12 +25,8 @@ export function packKeys(keys: readonly Expression[], isSorted: (index: number) 
   const shown = keys.flatMap((key, index) => (isWhole(index) ? [] : [{ key, index }]));
   const packSize = Math.max(MAX_KEYS, Math.ceil(shown.length / Math.max(1, MAX_KEYS - kept.length)));
   const references = new Map<number, Expression>();
-  for (const [position, index] of keys
-    .map((_, index) => index)
-    .filter(isWhole)
-    .entries()) {
-    references.set(index, keyAt(keys[index]?.type ?? "string", position));
-  }
+  for (const [index, { type }] of keys.entries())
+    if (isWhole(index)) references.set(index, keyAt(type, references.size));
   const packs: Expression[] = [];
   for (let first = 0; first < shown.length; first += packSize) {
     const members = shown.slice(first, first + packSize);
@@ -39,9 +36,7 @@ export function packKeys(keys: readonly Expression[], isSorted: (index: number) 
     }
     packs.push(call("pack", "string", ...members.map(({ key }) => key)));
   }
-  const rewrite = (expression: Expression): Expression => {
-    if (expression.kind === "key") return references.get(expression.index) ?? expression;
-    return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
-  };
+  const rewrite = (expression: Expression): Expression =>
+    withParts(expression, (part) => (part.kind === "key" ? references.get(part.index) : undefined));
   return { keys: [...kept, ...packs], isWhole, rewrite };
 }

@@ -11,6 +11,7 @@ import {
   shadowsCanonical,
 } from "../../formats/canonical/canonical-fields.js";
 import { COMMON_FIELDS } from "../../formats/model/format.js";
+import { withMapExpressions } from "../../functions/rewrite-expression.js";
 import {
   type Expression,
   type FieldExpression,
@@ -55,24 +56,14 @@ export const filtered = (relation: Relation, conditions: readonly Expression[]):
   filter: asFilter(connected("and", [relation.filter ?? TRUE, ...conditions])),
 });
 
+export const withHiddenColumn = (relation: Relation, column: FieldName): Relation => ({
+  ...relation,
+  columns: [...relation.columns, { ...column, isHidden: true }],
+});
+
 /** Replaces each field that a map phase reads. */
-export function withMapFields(map: MapPlan, replace: (field: FieldExpression) => Expression): MapPlan {
-  const rewrite = (expression: Expression | null): Expression | null => expression && withFields(expression, replace);
-  return {
-    ...map,
-    ...(map.unnests && {
-      unnests: map.unnests.map((unnest) => ({ ...unnest, list: withFields(unnest.list, replace) })),
-    }),
-    filter: rewrite(map.filter),
-    keys: map.keys.map((key) => withFields(key, replace)),
-    aggregates: map.aggregates.map((aggregate) => ({
-      ...aggregate,
-      argument: rewrite(aggregate.argument),
-      filter: rewrite(aggregate.filter),
-      ...(aggregate.order && { order: withFields(aggregate.order, replace) }),
-    })),
-  };
-}
+export const withMapFields = (map: MapPlan, replace: (field: FieldExpression) => Expression): MapPlan =>
+  withMapExpressions(map, (expression) => withFields(expression, replace));
 
 /** A query whose names and types are resolved. */
 export interface BoundQuery {

@@ -4,6 +4,7 @@
  */
 
 import { groupsOf } from "../../../base/group-by.js";
+import { withParts } from "../../functions/rewrite-expression.js";
 import {
   ascending,
   type Expression,
@@ -73,7 +74,8 @@ export function selectSteps(base: Base, windows: readonly BoundWindow[], output:
     known = [...columns.map(columnOf), ...(step?.calls ?? []).map(({ name, type }) => ({ name, type }))];
   };
   if (base.kind === "groups") add(base.halves(required.columns));
-  for (const together of sameOrder(windows)) {
+  // Windows with the same partition and order are computed together.
+  for (const together of groupsOf(windows, ({ partition, order }) => nodeText([partition, order]))) {
     const isFirst = steps.length === 0;
     const filter = isFirst && base.kind === "rows" ? base.filter : null;
     // The first stage reads the original names. Later stages read its output.
@@ -91,11 +93,6 @@ export function selectSteps(base: Base, windows: readonly BoundWindow[], output:
 const isKept = ({ name }: RowColumn): boolean => !name.startsWith(`${POSITION.name} `);
 
 const fieldOf = ({ name, type }: RowColumn): OutputColumn => ({ name, expression: { kind: "field", type, name } });
-
-/** Groups the windows that have the same partition and order, which are computed together. */
-function sameOrder(windows: readonly BoundWindow[]): readonly (readonly BoundWindow[])[] {
-  return groupsOf(windows, ({ partition, order }) => nodeText([partition, order]));
-}
 
 /** Collects what later stages need from the first: fields, or keys and aggregates. */
 class RequiredColumns {
@@ -213,11 +210,8 @@ function distinctHalves(
     references.set(text, { kind: "key", type: expression.type, index: keys.length });
     keys.push(expression);
   }
-  const rewrite = (expression: Expression): Expression => {
-    const reference = references.get(nodeText(expression));
-    if (reference !== undefined) return reference;
-    return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
-  };
+  const rewrite = (expression: Expression): Expression =>
+    withParts(expression, (part) => references.get(nodeText(part)));
   const columns = items.map(({ name, expression }) => ({ name, expression: rewrite(expression) }));
   const written = orderBy.map((key) => ({ ...key, expression: rewrite(key.expression) }));
   const implied = columns

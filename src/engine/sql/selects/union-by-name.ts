@@ -3,6 +3,7 @@
 import type { Value } from "../../../job/result.js";
 import { plainSelect } from "../parsing/parse-select.js";
 import type { SyntaxSelect, SyntaxUnion } from "../parsing/syntax.js";
+import { tableNode } from "../parsing/syntax.js";
 import { type FieldName, FieldNames } from "../scope.js";
 import { itemOf, nameNode } from "../tree/rewrite.js";
 
@@ -30,6 +31,6 @@ export function alignedByName(
   );
   return {
     first: { columns, rows: first.rows?.map((row) => [...row, ...added.map(() => null)]) },
-    second: { ...plainSelect({ kind: "query", query, columnNames: null, qualifiers: [], start }), id, items },
+    second: { ...plainSelect(tableNode(query, start)), id, items },
   };
 }

@@ -1,6 +1,7 @@
 /** Rewrites the expressions of a syntax tree. */
 
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, TextRange } from "../parsing/syntax.js";
+import { callNode, type SyntaxWindow } from "../parsing/syntax.js";
 import { itemName } from "./expression-facts.js";
 
 /** Returns the replacement of an expression, or undefined to rewrite its operands. */
@@ -39,6 +40,12 @@ export const numberNode = (value: number, { start, end }: TextRange): SyntaxExpr
   start,
   end,
 });
+
+/** Builds `row_number() OVER (…)`. */
+export function rowNumberNode(over: SyntaxWindow): SyntaxExpression {
+  const node = callNode("row_number", [], { start: over.start, end: over.start });
+  return { ...node, call: { ...node.call, over } };
+}
 
 export const itemOf = (expression: SyntaxExpression, alias: string): SyntaxItem => ({
   expression,
