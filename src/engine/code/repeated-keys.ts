@@ -73,10 +73,10 @@ export class RepeatedKeys {
   *#lines(heads: readonly number[], addresses: Uint32Array, next: Uint32Array): Iterable<string> {
     const reader = new KeyReader(this.#kernels, this.#side.schema);
     for (const head of heads) {
-      let line = String(reader.value(addresses[head] ?? 0, 0));
+      let line = String(reader.keyValue(addresses[head] ?? 0, 0));
       for (let index = head; index !== 0; index = next[index] ?? 0) {
         const row = addresses[index] ?? 0;
-        line += `\t${unsignedNumber(this.#kernels.memory.view, row + ROW.accumulators)}\t${reader.value(row, 1)}`;
+        line += `\t${unsignedNumber(this.#kernels.memory.view, row + ROW.accumulators)}\t${reader.keyValue(row, 1)}`;
       }
       yield line;
     }

@@ -28,7 +28,7 @@ import type {
   RankedRows,
   RankOrder,
 } from "../partial/group-rows.js";
-import type { Expression, OutputColumn, QueryPlan, SortKey, ValueType } from "../plan.js";
+import type { OutputColumn, QueryPlan, ValueType } from "../plan.js";
 import { exactReader, truthReader } from "./evaluate.js";
 import { maxRankOf, withinRankLimit } from "./rank-limit.js";
 import {
@@ -120,11 +120,7 @@ function copier({ finish }: Pick<QueryPlan, "finish">, { groups, rows }: OutputG
 }
 
 export const outputColumns = (plan: Pick<QueryPlan, "finish">): readonly ResultColumn[] =>
-  plan.finish.columns.map(({ name, expression }) => ({ name, type: columnType(expression) }));
-
-function columnType({ type }: Expression): ResultColumn["type"] {
-  return type === "interval" ? "i64" : type;
-}
+  plan.finish.columns.map(({ name, expression: { type } }) => ({ name, type: type === "interval" ? "i64" : type }));
 
 /** Returns the output rows for the `length` groups that `handles` yields. */
 export function outputRows(
@@ -146,7 +142,7 @@ export function outputRows(
 export const rowsWanted = ({ finish }: QueryPlan): number =>
   finish.limit === null ? Number.POSITIVE_INFINITY : finish.offset + finish.limit;
 
-function allRows(groups: GroupRows, holds?: (row: GroupRow) => boolean): GroupRow[] {
+export function allRows(groups: GroupRows, holds?: (row: GroupRow) => boolean): GroupRow[] {
   const all: GroupRow[] = [];
   groups.forEachRow((row) => {
     if (holds === undefined || holds(row)) all.push(row);
@@ -172,28 +168,23 @@ export function firstRows(plan: QueryPlan, groups: GroupRows, partitioning?: Par
     const offer = (row: GroupRow): void => {
       if (holds === undefined || holds(row)) top.offer(row);
     };
-    const ranked = firstKeyRanks(sortKeys[0], groups);
-    if (ranked === undefined) groups.forEachRow(offer);
-    else offerRanked(ranked, top, offer);
+    const [key] = sortKeys;
+    // The ranks of an aggregate may be computed in bulk.
+    const parts = key?.expression.kind === "aggregate" ? groups.rankByAggregate(key.expression.index) : undefined;
+    if (key === undefined || parts === undefined) groups.forEachRow(offer);
+    else offerRanked(parts, rankOrder(key), top, offer);
     return top.sorted();
   }
   return allRows(groups, holds).sort(order.compare);
 }
 
-interface FirstKeyRanks {
-  readonly parts: Iterable<RankedRows>;
-  readonly order: RankOrder;
-}
-
-/** Returns the ranks of the first sort key, if they can be computed in bulk. */
-function firstKeyRanks(key: SortKey | undefined, groups: GroupRows): FirstKeyRanks | undefined {
-  if (key?.expression.kind !== "aggregate") return undefined;
-  const parts = groups.rankByAggregate(key.expression.index);
-  return parts === undefined ? undefined : { parts, order: rankOrder(key) };
-}
-
 /** Starts with small steps, because the bound is loosest at the beginning. */
-function offerRanked({ parts, order }: FirstKeyRanks, top: TopRows, offer: (row: GroupRow) => void): void {
+function offerRanked(
+  parts: Iterable<RankedRows>,
+  order: RankOrder,
+  top: TopRows,
+  offer: (row: GroupRow) => void,
+): void {
   let step = FIRST_STEP_ROWS;
   for (const ranked of parts) {
     for (let from = 0; from < ranked.count; from += step, step *= 2) {

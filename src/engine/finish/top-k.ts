@@ -7,12 +7,12 @@ import { CANDIDATE_HASH_BITS, type HashBucket, type TopKCandidates, type TopKOrd
 import type { Accumulator } from "../accumulator.js";
 import { ROW } from "../kernels/layout.js";
 import { rowOffsets } from "../partial/group-bucket.js";
-import type { GroupRow, GroupRows } from "../partial/group-rows.js";
+import type { GroupRow } from "../partial/group-rows.js";
 import { openPartial } from "../partial/partial-format.js";
 import { hasSideTables, partialSchemaOf } from "../partial/partial-schema.js";
 import { type MapPlan, mapPlanDigest, type QueryPlan, type SortKey } from "../plan.js";
 import { numberReader } from "./evaluate.js";
-import { firstRows, rowsWanted } from "./finish-query.js";
+import { allRows, firstRows, rowsWanted } from "./finish-query.js";
 
 /** Candidates per partial. In typical log queries, the 100th group has about 1% of the value of the 10th. */
 const MAX_CANDIDATES = 128;
@@ -109,11 +109,7 @@ const bytesOfGroups = (accumulator: MergedGroups, chosen: readonly GroupRow[]): 
 /** Seals the groups that `HashBucket.groups` names. The accumulator must not have spilled. */
 export function sealShortlisted(accumulator: Accumulator, groups: readonly number[]): Uint8Array {
   const [rows, wanted, shift] = [accumulator.rows(), new Set(groups), BigInt(64 - CANDIDATE_HASH_BITS)];
-  const chosen: GroupRow[] = [];
-  rows.forEachRow((row) => {
-    if (wanted.has(Number(rows.hashOf(row) >> shift))) chosen.push(row);
-  });
-  return accumulator.sealRows(chosen);
+  return accumulator.sealRows(allRows(rows, (row) => wanted.has(Number(rows.hashOf(row) >> shift))));
 }
 
 /** Whether the groups merged for a hash bucket include every row of its result. */
@@ -127,8 +123,7 @@ export function coversResult(plan: QueryPlan, accumulator: MergedGroups, { only,
  * included both.
  */
 function hasPrefixCollision(map: MapPlan, accumulator: MergedGroups): boolean {
-  const all: GroupRow[] = [];
-  accumulator.rows().forEachRow((row) => all.push(row));
+  const all = allRows(accumulator.rows());
   const rows = bytesOfGroups(accumulator, all);
   const view = new DataView(rows.buffer, rows.byteOffset, rows.length);
   const places = rowOffsets(view, partialSchemaOf(map).groups.accumulatorBytes);
@@ -140,11 +135,7 @@ function reaches(plan: QueryPlan, accumulator: MergedGroups, threshold: number):
   const rows = accumulator.rows();
   const [key] = plan.finish.orderBy;
   const last = firstRows(plan, rows)[rowsWanted(plan) - 1];
-  return key !== undefined && last !== undefined && valueReader(key, rows)(last) >= threshold;
-}
-
-/** Reads NULL as 0, because it sorts last. */
-function valueReader({ expression }: SortKey, rows: GroupRows): (row: GroupRow) => number {
-  const read = numberReader(expression, rows);
-  return (row) => read?.(row) || 0;
+  if (key === undefined || last === undefined) return false;
+  // NULL sorts last, and counts as 0.
+  return (numberReader(key.expression, rows)?.(last) || 0) >= threshold;
 }

@@ -41,34 +41,17 @@ export function finishedSchemaOf(plan: MapPlan, partial: PartialSchema): Finishe
   return { partial, row: rowSchema([...keyTypes, ...listedTypes], partial.groups.accumulators), listed };
 }
 
-export class FinishedReader implements GroupReader {
-  readonly #keys: KeyReader;
+export class FinishedReader extends KeyReader implements GroupReader {
   readonly #view: DataView;
   readonly #schema: FinishedSchema;
   readonly #listed: ReadonlyMap<number, ListedPlace>;
 
   /** The reader becomes invalid when kernel memory grows. */
   constructor(kernels: Kernels, schema: FinishedSchema) {
-    this.#keys = new KeyReader(kernels, schema.row);
+    super(kernels, schema.row);
     this.#view = kernels.memory.view;
     this.#schema = schema;
     this.#listed = new Map(schema.listed.map((place) => [place.aggregate, place]));
-  }
-
-  isKeyNull(row: GroupRow, key: number): boolean {
-    return this.#keys.isNull(row, key);
-  }
-
-  keyValue(row: GroupRow, key: number): Value {
-    return this.#keys.value(row, key);
-  }
-
-  keyNumber(row: GroupRow, key: number): number {
-    return this.#keys.number(row, key);
-  }
-
-  compareTexts(left: GroupRow, right: GroupRow, key: number): number {
-    return this.#keys.compareTexts(left, right, key);
   }
 
   aggregateValue(row: GroupRow, aggregate: number): Value {
@@ -77,7 +60,7 @@ export class FinishedReader implements GroupReader {
       const { place } = this.#accumulator(aggregate);
       return place.aggregate.value(this.#view, row + place.offset, place.argumentType);
     }
-    const value = this.#keys.value(row, listed.key);
+    const value = this.keyValue(row, listed.key);
     return listed.type === "f64" && typeof value === "bigint" ? doubleOfBits(value) : value;
   }
 

@@ -23,14 +23,15 @@ const ENTRY_ROW = 8;
 export type RankRows = (from: Address, end: Address, entries: Address) => Address;
 
 export class KernelOrder {
+  /** The `RowOrder` of assembly/order-rows.ts. */
+  readonly address: Address;
   readonly #kernels: Kernels;
-  readonly #address: Address;
   #entries: Region | undefined;
   #bound: Region | undefined;
 
   private constructor(kernels: Kernels, address: Address) {
     this.#kernels = kernels;
-    this.#address = address;
+    this.address = address;
   }
 
   /** Returns undefined if a sort key is neither a key nor an accumulator of the rows. */
@@ -44,14 +45,14 @@ export class KernelOrder {
   first(table: GroupTable, wanted: number, share?: { keepRanked(from: Address, end: Address): Address }): Uint32Array {
     const { call } = this.#kernels;
     const rank: RankRows = (from, end, entries) => {
-      const top = call.rankInOrder(this.#address, table.address, from, end, entries) >>> 0;
+      const top = call.rankInOrder(this.address, table.address, from, end, entries) >>> 0;
       return share?.keepRanked(entries, top) ?? top;
     };
     if (wanted <= 0) return new Uint32Array();
     return this.#sortedRows(table, rank, (entries, found, scratch) => {
       const count = Math.min(wanted, found);
-      if (count < found) call.selectInOrder(this.#address, table.address, entries, found, count);
-      call.sortInOrder(this.#address, table.address, entries, count, scratch);
+      if (count < found) call.selectInOrder(this.address, table.address, entries, found, count);
+      call.sortInOrder(this.address, table.address, entries, count, scratch);
       return count;
     });
   }
@@ -60,7 +61,7 @@ export class KernelOrder {
   byPartition(table: GroupTable, rank: RankRows, { keys, limit = 0 }: Partitioning): Uint32Array {
     const { call } = this.#kernels;
     return this.#sortedRows(table, rank, (entries, count, scratch) =>
-      call.sortByPartition(this.#address, table.address, entries, count, scratch, keys, Math.min(limit, count)),
+      call.sortByPartition(this.address, table.address, entries, count, scratch, keys, Math.min(limit, count)),
     );
   }
 
@@ -92,19 +93,23 @@ export class KernelOrder {
    */
   keepFirst(table: GroupTable, wanted: number): void {
     const { call, memory } = this.#kernels;
-    const { address: entries } = this.#rank(table);
-    call.selectInOrder(this.#address, table.address, entries, table.rowCount, wanted);
+    this.#entries = memory.enlarge(this.#entries, table.rowCount * SORT_ENTRY_BYTES);
+    const entries = this.#entries.address;
+    let top = entries;
+    for (const { start, end } of table.blocks())
+      top = call.rankInOrder(this.address, table.address, start, end, top) >>> 0;
+    call.selectInOrder(this.address, table.address, entries, table.rowCount, wanted);
     const last = memory.view.getUint32(entries + (wanted - 1) * SORT_ENTRY_BYTES + ENTRY_ROW, true);
     const lastBytes = table.bytesOfRow(last);
     this.#bound = memory.enlarge(this.#bound, lastBytes);
     memory.bytes.copyWithin(this.#bound.address, last, last + lastBytes);
-    memory.view.setUint32(this.#address + ROW_ORDER.bound, this.#bound.address, true);
-    table.keepUpToBound(this.#address);
+    memory.view.setUint32(this.address + ROW_ORDER.bound, this.#bound.address, true);
+    table.keepUpToBound(this.address);
   }
 
   /** Clears the bound, so that the order can be reused for other rows. */
   reset(): void {
-    this.#kernels.memory.view.setUint32(this.#address + ROW_ORDER.bound, 0, true);
+    this.#kernels.memory.view.setUint32(this.address + ROW_ORDER.bound, 0, true);
   }
 
   /**
@@ -113,34 +118,10 @@ export class KernelOrder {
    */
   dropAfterBound(table: GroupTable, column: VectorAddress, live: Address, rows: number, wanted: number): void {
     const { call, memory } = this.#kernels;
-    const hasBound = memory.view.getUint32(this.#address + ROW_ORDER.bound, true) !== 0;
+    const hasBound = memory.view.getUint32(this.address + ROW_ORDER.bound, true) !== 0;
     if (!hasBound && wanted >= rows) return;
     this.#entries = memory.enlarge(this.#entries, rows * SORT_ENTRY_BYTES);
-    call.dropAfterBound(
-      table.address,
-      this.#address,
-      column,
-      live,
-      rows,
-      Math.min(wanted, rows),
-      this.#entries.address,
-    );
-  }
-
-  /** The `RowOrder` of assembly/order-rows.ts. */
-  get address(): Address {
-    return this.#address;
-  }
-
-  /** Builds sort entries for all rows. */
-  #rank(table: GroupTable): Region {
-    const { call, memory } = this.#kernels;
-    this.#entries = memory.enlarge(this.#entries, table.rowCount * SORT_ENTRY_BYTES);
-    let end = this.#entries.address;
-    for (const block of table.blocks()) {
-      end = call.rankInOrder(this.#address, table.address, block.start, block.end, end) >>> 0;
-    }
-    return this.#entries;
+    call.dropAfterBound(table.address, this.address, column, live, rows, Math.min(wanted, rows), this.#entries.address);
   }
 }
 

@@ -21,12 +21,12 @@ export class KeyReader {
     this.#texts = kernels.memory.texts;
   }
 
-  isNull(row: GroupRow, key: number): boolean {
+  isKeyNull(row: GroupRow, key: number): boolean {
     return ((this.#view.getUint32(row + ROW.nullMask, true) >>> key) & 1) === 1;
   }
 
-  value(row: GroupRow, key: number): Value {
-    if (this.isNull(row, key)) return null;
+  keyValue(row: GroupRow, key: number): Value {
+    if (this.isKeyNull(row, key)) return null;
     const view = this.#view;
     const place = this.#place(key);
     const { at, length } = this.#locate(row, place);
@@ -43,9 +43,9 @@ export class KeyReader {
   }
 
   /** Returns NaN for NULL and for strings. */
-  number(row: GroupRow, key: number): number {
+  keyNumber(row: GroupRow, key: number): number {
     const place = this.#place(key);
-    if (place.type === "string" || this.isNull(row, key)) return Number.NaN;
+    if (place.type === "string" || this.isKeyNull(row, key)) return Number.NaN;
     const view = this.#view;
     const at = this.#keyAddress(row) + place.index * 8;
     return place.type === "f64" ? doubleOfOrdered(view.getBigInt64(at, true)) : signedNumber(view, at);
@@ -53,7 +53,7 @@ export class KeyReader {
 
   /** Compares two rows bytewise by a string key. NULL sorts last. */
   compareTexts(left: GroupRow, right: GroupRow, key: number): number {
-    const order = Number(this.isNull(left, key)) - Number(this.isNull(right, key));
+    const order = Number(this.isKeyNull(left, key)) - Number(this.isKeyNull(right, key));
     if (order !== 0) return order;
     const place = this.#place(key);
     const first = this.#locate(left, place);

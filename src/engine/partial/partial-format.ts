@@ -32,6 +32,8 @@ const HEADER = {
   tables: 64,
 } as const;
 
+const COUNTERS = ["lines", "bytes", "unparsed", "malformedFields"] as const;
+
 /** Layout of a table descriptor. The header has one per table. */
 const TABLE = { rowCount: 0, accumulatorBytes: 4, fixedKeys: 8, stringKeys: 12, rowsBytes: 16, sizeBytes: 24 } as const;
 
@@ -103,7 +105,8 @@ export function writeHeader(
   view.setUint32(HEADER.magic, isPacked ? PACKED_MAGIC : MAGIC, true);
   view.setUint32(HEADER.version, PARTIAL_VERSION, true);
   partial.set(Buffer.from(planDigest, "hex"), HEADER.planDigest);
-  setContents(view, contents);
+  for (const name of COUNTERS) setCount(view, HEADER[name], contents.counters[name]);
+  setCount(view, HEADER.coverageBytes, contents.coverageBytes);
   for (const [index, { schema, rowCount, rowsBytes }] of tables.entries()) {
     const at = partialHeaderBytes(index);
     view.setUint32(at + TABLE.rowCount, rowCount, true);
@@ -113,14 +116,6 @@ export function writeHeader(
     setCount(view, at + TABLE.rowsBytes, rowsBytes);
   }
   return partialHeaderBytes(tables.length);
-}
-
-function setContents(view: DataView, { counters, coverageBytes }: PartialContents): void {
-  setCount(view, HEADER.lines, counters.lines);
-  setCount(view, HEADER.bytes, counters.bytes);
-  setCount(view, HEADER.unparsed, counters.unparsed);
-  setCount(view, HEADER.malformedFields, counters.malformedFields);
-  setCount(view, HEADER.coverageBytes, coverageBytes);
 }
 
 /** Writes the findings and the trailer. The header and rows must already be written. */
@@ -334,7 +329,7 @@ function setCount(view: DataView, at: number, count: number): void {
 
 /** Reads a partial's line counts from its header. */
 export function scannedLinesOf(partial: Uint8Array): Pick<ScanCounters, "lines" | "unparsed"> {
-  const view = new DataView(partial.buffer, partial.byteOffset, partial.byteLength);
+  const view = viewOf(partial);
   return { lines: getCount(view, HEADER.lines), unparsed: getCount(view, HEADER.unparsed) };
 }
 

@@ -71,20 +71,20 @@ export function partialSchemaOf(plan: MapPlan): PartialSchema {
   return { groups, sides: [...sides.values()], tables, results };
 }
 
+/** Returns the aggregates that read a side table. */
+export const usersOfSide = ({ results }: PartialSchema, side: number) =>
+  results.flatMap((result) => (result.kind === "listed" && result.side === side ? [result] : []));
+
 /** Whether the aggregates that use a side table need only its row count per group. */
-export function isOnlyCounted({ results }: PartialSchema, side: number): boolean {
-  const users = results.flatMap((result) =>
-    result.kind === "listed" && result.side === side ? [result.aggregate] : [],
-  );
-  return users.every(({ sideValue }) => sideValue === SIDE_VALUE.rowCount);
-}
+export const isOnlyCounted = (schema: PartialSchema, side: number): boolean =>
+  usersOfSide(schema, side).every(({ aggregate }) => aggregate.sideValue === SIDE_VALUE.rowCount);
 
 /** Returns the 0-based ranks that the aggregates of a side table read, in a group of `total` values. */
 export type RanksOf = (total: number) => readonly number[];
 
 /** Returns undefined unless all aggregates of the side table are exact quantiles. */
-export function ranksOfSide({ results }: PartialSchema, side: number): RanksOf | undefined {
-  const users = results.flatMap((result) => (result.kind === "listed" && result.side === side ? [result] : []));
+export function ranksOfSide(schema: PartialSchema, side: number): RanksOf | undefined {
+  const users = usersOfSide(schema, side);
   if (users.some(({ aggregate }) => aggregate.ranks === undefined)) return undefined;
   return (total) => users.flatMap(({ aggregate, parameters }) => aggregate.ranks?.(total, parameters) ?? []);
 }

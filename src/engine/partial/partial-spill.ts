@@ -6,15 +6,18 @@
 import { assert } from "../../base/assert.js";
 import { formatByteSize } from "../../base/byte-size.js";
 import type { Kernels } from "../kernels/kernels.js";
+import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
+import type { Region } from "../kernels/linear-memory.js";
 import { type MemoryBudget, SpillError } from "../spill-space.js";
 import type { RanksOf } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";
 import { QuantileLoader } from "./quantile-loader.js";
-import { type RegroupContext, SideRegrouper, type SideRowCounter } from "./regrouped-side.js";
+import type { SideRowCounter } from "./regrouped-side.js";
 import type { RowSchema } from "./row-schema.js";
 import type { RangedTable } from "./seal-partial.js";
+import { longestBlockBytes } from "./side-row-groups.js";
 import type { Pruner } from "./side-row-pruner.js";
-import { RunWriter, SPILL_PARTITIONS, type SpilledRun, SpilledTable } from "./spilled-table.js";
+import { type ListEntries, RunWriter, SPILL_PARTITIONS, type SpilledRun, SpilledTable } from "./spilled-table.js";
 
 /** Per-row memory overhead after reloading: hash slots, rank and sort entry. */
 const ROW_OVERHEAD_BYTES = 96;
@@ -32,10 +35,11 @@ interface PartRange {
 
 export class PartialSpill {
   readonly #kernels: Kernels;
-  readonly #tables: readonly PartialTable[];
+  readonly #tables: readonly StoredTable[];
   readonly #budget: MemoryBudget;
   readonly #writer: RunWriter;
-  readonly #spilled: readonly SpilledTable[];
+  /** Scratch space for the key of a group. */
+  #key: Region | undefined;
   /** The size at which the tables are spilled. */
   #bytes: number;
 
@@ -43,14 +47,14 @@ export class PartialSpill {
   constructor(kernels: Kernels, tables: readonly PartialTable[], budget: MemoryBudget, preferredBytes = budget.bytes) {
     this.#bytes = Math.min(budget.bytes, preferredBytes);
     this.#kernels = kernels;
-    this.#tables = tables;
+
     this.#budget = budget;
     this.#writer = new RunWriter(kernels, budget.space);
-    this.#spilled = tables.map(() => new SpilledTable(budget.space));
+    this.#tables = tables.map((table) => this.#withoutRuns(table));
   }
 
   get isSpilled(): boolean {
-    return this.#spilled.some(({ runs }) => runs.length > 0);
+    return this.#tables.some(({ spilled }) => spilled.runs.length > 0);
   }
 
   /**
@@ -58,7 +62,7 @@ export class PartialSpill {
    */
   keepBounded(workingBytes: number): void {
     let heldBytes = workingBytes;
-    for (const { groups } of this.#tables) heldBytes += groups.heldBytes;
+    for (const { table } of this.#tables) heldBytes += table.groups.heldBytes;
     if (heldBytes <= this.#bytes || this.#budget.canExceed?.() === true) return;
     try {
       this.spill();
@@ -71,23 +75,21 @@ export class PartialSpill {
 
   /** Spills all rows. */
   spill(): void {
-    for (const [index, table] of this.#tables.entries()) {
-      this.#spillTable({ table, spilled: this.#spilledOf(index) });
-    }
+    for (const stored of this.#tables) this.#spillTable(stored);
   }
 
   /** All runs, including those adopted from other threads. */
   get runs(): SpilledRuns {
-    return this.#spilled.map(({ runs }) => runs);
+    return this.#tables.map(({ spilled }) => spilled.runs);
   }
 
   adopt(runs: SpilledRuns): void {
-    for (const [index, ofTable] of runs.entries()) this.#spilled[index]?.add(ofTable);
+    for (const [index, ofTable] of runs.entries()) this.#tables[index]?.spilled.add(ofTable);
   }
 
   /** Discards the runs without freeing their disk space. */
   forget(): void {
-    for (const spilled of this.#spilled) spilled.clear();
+    for (const { spilled } of this.#tables) spilled.clear();
   }
 
   reset(): void {
@@ -100,12 +102,11 @@ export class PartialSpill {
    * of the table, because the header of a partial precedes its rows.
    */
   rangedTable(index: number, groupSchema: RowSchema, pruner?: Pruner): RangedTable {
-    const table = this.#tables[index];
-    assert(table !== undefined, `the partial has a table ${index}`);
-    const whole = { table, spilled: this.#spilledOf(index) };
+    const whole = this.#tables[index];
+    assert(whole !== undefined, `the partial has a table ${index}`);
     const kept = pruner === undefined ? whole : this.#prune(whole, groupSchema, pruner);
     const stored = index === 0 || groupSchema.keys.length === 0 ? kept : this.#inOrder(kept);
-    const size = { schema: table.schema, rowCount: 0, rowsBytes: 0 };
+    const size = { schema: whole.table.schema, rowCount: 0, rowsBytes: 0 };
     for (const { groups } of this.#load(stored)) {
       size.rowCount += groups.rowCount;
       size.rowsBytes += groups.rowsBytes;
@@ -127,18 +128,15 @@ export class PartialSpill {
 
   /** Repartitions the rows by their canonical order in a partial. */
   #inOrder(side: StoredTable): StoredTable {
-    const ordered = { table: side.table, spilled: new SpilledTable(this.#budget.space) };
+    const ordered = this.#withoutRuns(side.table);
     for (const { groups, sealer } of this.#load(side)) ordered.spilled.add(this.#writer.write(groups, sealer.lister()));
     return ordered;
   }
 
   /** Regroups the rows first, because pruning needs all side-table rows of a group in memory together. */
   #prune(side: StoredTable, groupSchema: RowSchema, pruner: Pruner): StoredTable {
-    const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
-    const regrouper = new SideRegrouper(context, new SpilledTable(this.#budget.space));
-    this.#regroupAll(side, regrouper);
-    const regrouped = { table: side.table, spilled: regrouper.spilled };
-    const pruned = { table: side.table, spilled: new SpilledTable(this.#budget.space) };
+    const regrouped = this.#regroup(side, groupSchema);
+    const pruned = this.#withoutRuns(side.table);
     for (const _range of this.#load(regrouped)) {
       pruner.prune();
       this.#spillTable(pruned);
@@ -159,10 +157,10 @@ export class PartialSpill {
     pruners: readonly (Pruner | undefined)[],
     ranks: readonly (RanksOf | undefined)[],
   ): Iterable<void> {
-    const [groups, ...sides] = this.#tables.map((table, index) => ({ table, spilled: this.#spilledOf(index) }));
+    const [groups, ...sides] = this.#tables;
     if (groups === undefined) return;
-    const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
-    const regrouped = sides.map((side, index) => this.#regroup(side, context, counters[index], pruners[index]));
+
+    const regrouped = sides.map((side, index) => this.#regroup(side, groupSchema, counters[index], pruners[index]));
     const bytes = this.#bytes;
     refuseLargeParts(
       regrouped.filter((_, index) => ranks[index] === undefined),
@@ -183,40 +181,40 @@ export class PartialSpill {
   }
 
   /** Repartitions a side table's rows, or their counts, by group hash. */
-  #regroup(
-    side: StoredTable,
-    context: RegroupContext,
-    counter: SideRowCounter | undefined,
-    pruner: Pruner | undefined,
-  ): StoredTable {
-    const regrouper = new SideRegrouper(context, new SpilledTable(this.#budget.space));
+  #regroup(side: StoredTable, groupSchema: RowSchema, counter?: SideRowCounter, pruner?: Pruner): StoredTable {
     if (counter === undefined) {
-      for (const range of this.#load(side)) {
+      const regrouped = this.#withoutRuns(side.table);
+      for (const _range of this.#load(side)) {
         // The best row of a group is also the best in its own range, so each range can be pruned separately.
         pruner?.prune();
-        regrouper.write(range);
+        this.#writeByGroup(regrouped, groupSchema);
       }
-      return { table: side.table, spilled: regrouper.spilled };
+      return regrouped;
     }
-    const counts = { table: counter.table, spilled: new SpilledTable(this.#budget.space) };
+    const counts = this.#withoutRuns(counter.table);
     const halfBytes = this.#bytes / 2;
     for (const range of this.#load(side, halfBytes)) {
       counter.count(range, () => {
         if (counter.table.groups.heldBytes > halfBytes) this.#spillTable(counts);
       });
     }
-    if (counts.spilled.runs.length === 0) {
-      regrouper.write(counter.table);
-      counter.table.groups.release();
-    } else {
+    if (counts.spilled.runs.length > 0) {
       this.#spillTable(counts);
-      this.#regroupAll(counts, regrouper);
+      return this.#regroup(counts, groupSchema);
     }
-    return { table: counter.table, spilled: regrouper.spilled };
+    this.#writeByGroup(counts, groupSchema);
+    counter.table.groups.release();
+    return counts;
   }
 
-  #regroupAll(stored: StoredTable, regrouper: SideRegrouper): void {
-    for (const range of this.#load(stored)) regrouper.write(range);
+  /** Writes a side table's current rows, partitioned by group hash, so that a range of groups can be loaded with them. */
+  #writeByGroup({ table: { groups, schema }, spilled }: StoredTable, { fixedKeys, stringKeys }: RowSchema): void {
+    const { call, memory } = this.#kernels;
+    this.#key = memory.enlarge(this.#key, longestBlockBytes(groups) + LOAD_SLACK_BYTES);
+    const groupKeys = [fixedKeys, stringKeys, Number(schema.stringKeys > stringKeys), this.#key.address] as const;
+    const list: ListEntries = (start, end, entries) =>
+      call.listGroupHashes(groups.address, start, end, ...groupKeys, entries);
+    spilled.add(this.#writer.write(groups, list));
   }
 
   #spillTable({ table: { groups }, spilled }: StoredTable): void {
@@ -227,10 +225,8 @@ export class PartialSpill {
     groups.release();
   }
 
-  #spilledOf(index: number): SpilledTable {
-    const spilled = this.#spilled[index];
-    assert(spilled !== undefined, `the partial has a table ${index}`);
-    return spilled;
+  #withoutRuns(table: PartialTable): StoredTable {
+    return { table, spilled: new SpilledTable(this.#budget.space) };
   }
 }
 

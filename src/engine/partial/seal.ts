@@ -74,26 +74,21 @@ export class Sealer {
 
   /** Returns the total size of the rows at the given addresses. */
   bytesOf(chosen: readonly GroupRow[]): number {
-    const { view } = this.#kernels.memory;
-    return chosen.reduce((sum, row) => sum + this.#table.rowBytes(view.getUint32(row + ROW.keyLength, true)), 0);
+    return chosen.reduce((sum, row) => sum + this.#table.bytesOfRow(row), 0);
   }
 
   /** Writes the rows at the given addresses to `rows`, which must be exactly large enough. */
   writeSelected(chosen: readonly GroupRow[], rows: Uint8Array): void {
     this.#enlarge(chosen.length);
     let top = this.#entries.address;
-    const { memory } = this.#kernels;
     const list = this.lister();
-    for (const row of chosen) {
-      const end = row + this.#table.rowBytes(memory.view.getUint32(row + ROW.keyLength, true));
-      top = list(row, end, top);
-    }
+    for (const row of chosen) top = list(row, row + this.#table.bytesOfRow(row), top);
     this.#writeListed(chosen.length, fillFromStart(rows));
   }
 
   #writeListed(rowCount: number, append: AppendRows): void {
-    this.#sort(rowCount);
     const { call, memory } = this.#kernels;
+    call.sortEntries(this.#table.address, this.#entries.address, rowCount, this.#scratch.address, this.#counters);
     let from = 0;
     for (let bucket = 0; bucket < MARKED_BUCKETS; bucket += 1) {
       const end = this.#endOfPart(bucket, from, rowCount);
@@ -120,10 +115,5 @@ export class Sealer {
     const sizeBytes = Math.max(1, rowCount) * SORT_ENTRY_BYTES;
     this.#entries = this.#kernels.memory.enlarge(this.#entries, sizeBytes);
     this.#scratch = this.#kernels.memory.enlarge(this.#scratch, sizeBytes);
-  }
-
-  #sort(rowCount: number): void {
-    const { call } = this.#kernels;
-    call.sortEntries(this.#table.address, this.#entries.address, rowCount, this.#scratch.address, this.#counters);
   }
 }

@@ -11,6 +11,7 @@ import { SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { GroupProbe } from "./group-probe.js";
 import type { PartialSchema } from "./partial-schema.js";
+import { usersOfSide } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";
 import { longestBlockBytes } from "./side-row-groups.js";
 
@@ -23,10 +24,8 @@ const SLACK_BYTES = 4 * 1024 * 1024;
 const MIN_GATHER_BYTES = 512 * 1024;
 
 /** Returns the rules that select which rows of a side table to keep. Returns an empty list if all rows are needed. */
-export function rulesOfSide({ results }: PartialSchema, side: number): readonly number[] {
-  const rules = new Set<number | undefined>();
-  for (const result of results)
-    if (result.kind === "listed" && result.side === side) rules.add(result.aggregate.bestSideRow);
+export function rulesOfSide(schema: PartialSchema, side: number): readonly number[] {
+  const rules = new Set(usersOfSide(schema, side).map(({ aggregate }) => aggregate.bestSideRow));
   const known = [...rules].filter((rule) => rule !== undefined);
   return known.length === rules.size && known.length <= 2 ? known.sort((left, right) => left - right) : [];
 }

@@ -179,8 +179,7 @@ export class RunReader {
 
   advance(): void {
     if (this.#head === undefined) return;
-    const next =
-      this.#head + this.#groups.rowBytes(this.#kernels.memory.view.getUint32(this.#head + ROW.keyLength, true));
+    const next = this.#head + this.#groups.bytesOfRow(this.#head);
     if (next < this.#end) this.#head = next;
     else this.nextBlock();
   }

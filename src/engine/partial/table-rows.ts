@@ -25,18 +25,17 @@ import type { PartialTable } from "./partial-table.js";
 import { PartitionBucket } from "./partition-bucket.js";
 import type { SideIndex } from "./side-index.js";
 
-export class TableRows implements GroupRows {
+export class TableRows extends KeyReader implements GroupRows {
   readonly #kernels: Kernels;
   readonly #schema: PartialSchema;
   readonly #groups: PartialTable;
-  readonly #results: readonly ResultPlace[];
+
   readonly #indexes: readonly SideIndex[];
   readonly #sides: readonly SideRowCursor[];
   /** Cached values of listed aggregates, by aggregate and row. */
   readonly #known: readonly Map<GroupRow, Value>[];
   /** Batches read each group once, after any sort. */
   #isCaching = true;
-  readonly #keys: KeyReader;
   readonly #share: GroupBucket;
   readonly #partitions: PartitionBucket | undefined;
   readonly #view: DataView;
@@ -50,18 +49,20 @@ export class TableRows implements GroupRows {
     sides: readonly SideIndex[],
     share = ALL_GROUPS,
   ) {
+    // Build the indexes first, because that may grow the memory and invalidate views.
+    for (const side of sides) side.build(share);
+    const partitions = PartitionBucket.of(kernels, groups.schema, groups.groups, share);
+    super(kernels, groups.schema);
     this.#kernels = kernels;
     this.#schema = schema;
     this.#groups = groups;
     this.#share = share;
-    this.#results = schema.results;
+
     this.#known = schema.results.map(() => new Map());
-    // Build the indexes first, because that may grow the memory and invalidate views.
-    for (const side of sides) side.build(share);
-    this.#partitions = PartitionBucket.of(kernels, groups.schema, groups.groups, share);
+    this.#partitions = partitions;
     this.#indexes = sides;
     this.#sides = sides.map((side) => new SideRowCursor(kernels, side));
-    this.#keys = new KeyReader(kernels, groups.schema);
+
     this.#view = kernels.memory.view;
     this.#words = new Uint32Array(kernels.memory.bytes.buffer);
   }
@@ -89,22 +90,6 @@ export class TableRows implements GroupRows {
         row += fixedBytes + (((keyLength + 7) >>> 3) << 3);
       }
     }
-  }
-
-  isKeyNull(row: GroupRow, key: number): boolean {
-    return this.#keys.isNull(row, key);
-  }
-
-  keyValue(row: GroupRow, key: number): Value {
-    return this.#keys.value(row, key);
-  }
-
-  keyNumber(row: GroupRow, key: number): number {
-    return this.#keys.number(row, key);
-  }
-
-  compareTexts(left: GroupRow, right: GroupRow, key: number): number {
-    return this.#keys.compareTexts(left, right, key);
   }
 
   aggregateValue(row: GroupRow, aggregate: number): Value {
@@ -187,20 +172,16 @@ export class TableRows implements GroupRows {
   #listedValue(row: GroupRow, result: Extract<ResultPlace, { readonly kind: "listed" }>, aggregate: number): Value {
     const known = this.#known[aggregate]?.get(row);
     if (known !== undefined) return known;
-    const value = this.#computeListed(row, result);
+    const sideRows = this.#sides[result.side];
+    if (sideRows === undefined) throw new RangeError(`the partial has no side table ${result.side}`);
+    sideRows.moveTo(row);
+    const value = result.aggregate.value(sideRows, result.type, result.parameters);
     if (this.#isCaching && result.aggregate.isReadOnce !== true) this.#known[aggregate]?.set(row, value);
     return value;
   }
 
-  #computeListed(row: GroupRow, result: Extract<ResultPlace, { readonly kind: "listed" }>): Value {
-    const sideRows = this.#sides[result.side];
-    if (sideRows === undefined) throw new RangeError(`the partial has no side table ${result.side}`);
-    sideRows.moveTo(row);
-    return result.aggregate.value(sideRows, result.type, result.parameters);
-  }
-
   #result(aggregate: number): ResultPlace {
-    const result = this.#results[aggregate];
+    const result = this.#schema.results[aggregate];
     if (result === undefined) throw new RangeError(`the plan has no aggregate ${aggregate}`);
     return result;
   }
@@ -239,7 +220,7 @@ class SideRowCursor implements SideRows {
   }
 
   key(index: number): Value {
-    return this.#keys.value(this.#index.rowAt(this.#start + index), this.#sideRowKey);
+    return this.#keys.keyValue(this.#index.rowAt(this.#start + index), this.#sideRowKey);
   }
 
   compareTexts(left: number, right: number): number {

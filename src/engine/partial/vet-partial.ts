@@ -9,6 +9,7 @@ import { mayHaveRows } from "../file-filter.js";
 import { ROW } from "../kernels/layout.js";
 import { type Expression, type MapPlan, mapPlanDigest, POSITION_FILE_BYTES } from "../plan.js";
 import { FINDING_LIMITS } from "./bounded-findings.js";
+import { rowOffsets } from "./group-bucket.js";
 import { beginPartial, finishPartial, openPartial } from "./partial-format.js";
 import { partialSchemaOf } from "./partial-schema.js";
 import { locateKey, type RowSchema } from "./row-schema.js";
@@ -84,7 +85,7 @@ function vetRows({ also: _, ...plan }: MapPlan, schema: RowSchema, bytes: Uint8A
     const [rule, place] = [keyRuleOf(key, owner), schema.keys[index]];
     return rule && place ? { ...rule, place, index } : [];
   });
-  for (let row = 0; row < rows.length; ) {
+  for (const row of rowOffsets(view, schema.accumulatorBytes)) {
     const keyAt = row + ROW.accumulators + schema.accumulatorBytes;
     const [keyLength, nulls] = [rows.readUInt32LE(row + ROW.keyLength), rows.readUInt32LE(row + ROW.nullMask)];
     for (const { offset } of counts)
@@ -94,7 +95,6 @@ function vetRows({ also: _, ...plan }: MapPlan, schema: RowSchema, bytes: Uint8A
       if ((nulls >>> index) & 1 || !isValid(rows.subarray(keyAt + start, keyAt + start + length)))
         throw invalid(problem);
     }
-    row = keyAt + Math.ceil(keyLength / 8) * 8;
   }
 }
 

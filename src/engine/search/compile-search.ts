@@ -21,6 +21,7 @@ import {
 import { isCidrRange } from "../functions/scalar/addresses.js";
 import { quantityOf } from "../functions/scalar/quantity.js";
 import type { Search } from "./parse-search.js";
+import { leavesOf } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
 import { fieldNamesOf, fieldTestsOf, hasSeveralWords, searchPredicate } from "./search-sql.js";
 
@@ -138,11 +139,8 @@ export class SearchCompiler {
 }
 
 /** Returns the CIDR ranges that have neither a field nor quotes. */
-function bareRangesOf(node: Search["root"]): readonly string[] {
-  if ("operands" in node) return node.operands.flatMap(bareRangesOf);
-  if (node.kind === "not") return bareRangesOf(node.operand);
-  return node.kind === "word" && isCidrRange(node.text) ? [node.text] : [];
-}
+const bareRangesOf = (root: Search["root"]): readonly string[] =>
+  leavesOf(root).flatMap((node) => (node.kind === "word" && isCidrRange(node.text) ? node.text : []));
 
 const hasUnknownUnit = (text: string): boolean => /^\d[\d.,]*[a-z]+$/i.test(text) && quantityOf(text) === null;
 

@@ -5,7 +5,7 @@ import { orElse } from "../../base/or-else.js";
 import { nonWordClass } from "../regex/word-boundary.js";
 import { phraseTerm } from "./edit-search.js";
 import { ignoringCase } from "./ignore-case.js";
-import { type FieldTest, type Pattern, parseSearch, type SearchNode } from "./parse-search.js";
+import { type FieldTest, leavesOf, type Pattern, parseSearch } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOfParts } from "./pattern-regex.js";
 import { posixRegexTerm } from "./posix-regex.js";
 
@@ -20,11 +20,6 @@ export interface GrepFlags {
   readonly wordRegexp?: boolean;
   /** `-v` */
   readonly invertMatch?: boolean;
-}
-
-function termsOf(node: SearchNode): readonly (Pattern | FieldTest)[] {
-  if ("operands" in node) return node.operands.flatMap(termsOf);
-  return node.kind === "not" ? termsOf(node.operand) : [node];
 }
 
 const sourceOf = (term: Pattern): string =>
@@ -58,7 +53,7 @@ function withWholeWords(searches: readonly string[]): readonly string[] {
   const others = roots.filter(({ root }) => !("text" in root));
   return [
     ...groups.map((terms) => wordRegex(...terms)),
-    ...others.map(({ text, root }) => termsOf(root).reduceRight(withWholeWord, text)),
+    ...others.map(({ text, root }) => leavesOf(root).reduceRight(withWholeWord, text)),
   ];
 }
 
@@ -75,7 +70,7 @@ function withQuotedPath(text: string, term: Pattern | FieldTest): string {
 /** Joins valid searches so that each keeps its terms. They need no parentheses, because OR binds the least tightly. */
 function anyOf(searches: readonly string[]): string {
   if (searches.length < 2) return searches.join("");
-  const termsIn = (text: string): readonly (Pattern | FieldTest)[] => termsOf(parseSearch(text).root);
+  const termsIn = (text: string): readonly (Pattern | FieldTest)[] => leavesOf(parseSearch(text).root);
   const given = searches.map((text) => (text.trim() === "" ? '""' : text));
   const valuesOf = (texts: readonly string[]): string =>
     JSON.stringify(texts.flatMap(termsIn).map((term) => (term.kind === "field" ? term.value : term).text));

@@ -61,6 +61,13 @@ export interface Search {
 /** Throws a QueryError that points at the mistake in `text`. */
 export const parseSearch = (text: string): Search => new SearchParser(text).parse();
 
+/** Returns the patterns and field tests of a search, in order. */
+export function leavesOf(node: SearchNode, includesNegated = true): readonly (Pattern | FieldTest)[] {
+  if ("operands" in node) return node.operands.flatMap((operand) => leavesOf(operand, includesNegated));
+  if (node.kind !== "not") return [node];
+  return includesNegated ? leavesOf(node.operand) : [];
+}
+
 /** Each level takes several in SQL, which has a limit of its own. */
 const MAX_NESTING = 32;
 
@@ -97,7 +104,7 @@ class SearchParser {
     const text = this.#text;
     if (text.trim() === "") return { text, terms: [], root: { kind: "and", operands: [] } };
     const root = this.#or(undefined);
-    if (this.#at < this.#text.length) throw this.#unopened();
+    if (this.#at < this.#text.length) throw this.#error('this ")" has no matching "("; remove it, or put it in quotes');
     const isOr = root.kind === "or" && this.#terms.length > 1;
     return { text, terms: isOr ? [{ text: `(${text.trim()})`, node: root }] : this.#terms, root };
   }
@@ -222,10 +229,6 @@ class SearchParser {
     return found;
   }
 
-  #unopened(): QueryError {
-    return this.#error('this ")" has no matching "("; remove it, or put it in quotes');
-  }
-
   #error(problem: string, position = this.#at): QueryError {
     return new QueryError("syntax", this.#text, position, problem);
   }
@@ -235,21 +238,16 @@ const connect = (kind: "and" | "or", operands: readonly SearchNode[]): SearchNod
   operands.length === 1 && operands[0] !== undefined ? operands[0] : { kind, operands };
 
 /** Expands `status:[500 TO 599]` to two comparisons. */
-function rangeTest({ name, isQuoted, nameSpan, written }: FieldPrefix, range: string, position: number): SearchNode {
+function rangeTest({ written, ...field }: FieldPrefix, range: string, position: number): SearchNode {
   const [low = "", , high = ""] = range.slice(1, -1).split(/\s+/);
   const asText: Pattern = { kind: "phrase", text: written + range };
-  const bound = (operator: Comparison, text: string): FieldTest => {
-    const value: Pattern = { kind: "word", text };
-    return {
-      kind: "field",
-      name,
-      isQuoted,
-      nameSpan,
-      operator: text === "*" ? ":" : operator,
-      value,
-      asText,
-      position,
-    };
-  };
+  const bound = (operator: Comparison, text: string): FieldTest => ({
+    kind: "field",
+    ...field,
+    operator: text === "*" ? ":" : operator,
+    value: { kind: "word", text },
+    asText,
+    position,
+  });
   return { kind: "and", operands: [bound(">=", low), bound("<=", high)] };
 }

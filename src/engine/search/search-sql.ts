@@ -12,6 +12,7 @@ import { asciiLike } from "./ascii-like.js";
 import { columnConditions, columnTestsOf } from "./element-sql.js";
 import { fieldTest } from "./field-sql.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";
+import { leavesOf } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
 import { textTests } from "./text-sql.js";
 
@@ -96,17 +97,14 @@ function needsPositiveTerm(node: SearchNode): boolean {
   return node.kind === "or" ? node.operands.every(needsPositiveTerm) : node.operands.some(needsPositiveTerm);
 }
 
-function positiveTextsOf(node: SearchNode): readonly Pattern[] {
-  if ("operands" in node) return node.operands.flatMap(positiveTextsOf);
-  return node.kind === "not" || node.kind === "field" || isStar(node) ? [] : [node];
-}
+const positiveTextsOf = (root: SearchNode): readonly Pattern[] =>
+  leavesOf(root, false).flatMap((node) => (node.kind === "field" || isStar(node) ? [] : node));
 
 /** Whether a search has text that can span a template and its values. A single word is in one of them, and so in the record. */
-export function hasSeveralWords(node: SearchNode): boolean {
-  if ("operands" in node) return node.operands.some(hasSeveralWords);
-  if (node.kind === "not") return hasSeveralWords(node.operand);
-  return node.kind !== "field" && (node.kind === "regex" ? / |\\s|\.[*+]/ : /[ *]/).test(node.text);
-}
+export const hasSeveralWords = (root: SearchNode): boolean =>
+  leavesOf(root).some(
+    (node) => node.kind !== "field" && (node.kind === "regex" ? / |\\s|\.[*+]/ : /[ *]/).test(node.text),
+  );
 
 /**
  * Finds a pattern in a message whose template is filled in. The record itself has the words of such a text, so requiring one of
@@ -125,11 +123,8 @@ export function fieldNamesOf({ root }: Search): readonly string[] {
   return [...new Set(tests.map(({ name }) => name))];
 }
 
-export function fieldTestsOf(node: SearchNode): readonly FieldTest[] {
-  if ("operands" in node) return node.operands.flatMap(fieldTestsOf);
-  if (node.kind === "not") return fieldTestsOf(node.operand);
-  return node.kind === "field" ? [node] : [];
-}
+export const fieldTestsOf = (root: SearchNode): readonly FieldTest[] =>
+  leavesOf(root).filter((node) => node.kind === "field");
 
 function anyOf(tests: readonly string[]): string {
   const distinct = [...new Set(tests)];

@@ -153,7 +153,7 @@ class MemoizedResults {
 
   #evaluate(row: number, keys: KeyReader): { readonly value: Value; readonly isMalformed: boolean } {
     const values = this.#arguments.map((argument) =>
-      "key" in argument ? keys.value(row, argument.key) : argument.constant,
+      "key" in argument ? keys.keyValue(row, argument.key) : argument.constant,
     );
     const value = this.#definition.evaluate(values, this.#types);
     return { value, isMalformed: value === null && isMalformed(this.#definition.name, values[0]) };
