@@ -2,12 +2,12 @@
  * Loads the result rows of another query into batch columns, so that a later stage can read them in place of log lines.
  */
 
+import { fitsI64 } from "../../base/fits-i64.js";
 import type { Value } from "../../job/result.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { RowBatches } from "../batches/row-batches.js";
 import { noFailures, type ScanFailures } from "../batches/step.js";
 import { overflowError } from "../errors/scalar-error.js";
-import { fitsI64 } from "../functions/scalar/cast.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
 import type { PartialSchema } from "../partial/partial-schema.js";

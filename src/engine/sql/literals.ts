@@ -1,7 +1,7 @@
 /** Creates plan literals from SQL text and from values. */
 
+import { fitsI64 } from "../../base/fits-i64.js";
 import type { Value } from "../../job/result.js";
-import { fitsI64 } from "../functions/scalar/cast.js";
 import { FIXED_UNITS } from "../functions/scalar/time.js";
 import type { Expression, LiteralExpression, ValueType } from "../plan.js";
 

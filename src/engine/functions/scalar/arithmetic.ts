@@ -4,11 +4,11 @@
  * intervals are integers in microseconds.
  */
 
+import { fitsI64 } from "../../../base/fits-i64.js";
 import type { Value } from "../../../job/result.js";
 import { ScalarError } from "../../errors/scalar-error.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { fitsI64 } from "./cast.js";
 import { exactly, kernelFunction, sameType } from "./define-function.js";
 
 function checked(result: bigint, shown: string): bigint {

@@ -3,6 +3,7 @@
  * rejects constants that do not convert.
  */
 
+import { fitsI64 } from "../../../base/fits-i64.js";
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
 import { parseTimestamp, timestampParts } from "../../time/calendar.js";
@@ -12,7 +13,6 @@ import { parseSpelledTime } from "./spelled-times.js";
 
 /** The number of digits in the largest 64-bit integers. */
 const MAX_DIGITS = 19;
-export const fitsI64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
 
 /** Rounds half to even, as DuckDB does for a DOUBLE. */
 function integerOf(value: number): bigint | null {

@@ -1,8 +1,8 @@
 /** Converts the values of a subquery result to constants in the next plan. */
 
+import { fitsI64 } from "../../../base/fits-i64.js";
 import type { RowSequence, Value } from "../../../job/result.js";
 import { ConstantTable } from "../../constant-table.js";
-import { fitsI64 } from "../../functions/scalar/cast.js";
 import type { Expression } from "../../plan.js";
 import { call } from "../canonical.js";
 import { literalOf } from "../literals.js";
