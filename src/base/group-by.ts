@@ -18,3 +18,7 @@ export function groupBy<Item, Key>(
 export function groupsOf<Item>(items: Iterable<Item>, keyOf: (item: Item, index: number) => unknown): Group<Item>[] {
   return [...groupBy(items, keyOf).values()];
 }
+
+/** Returns the largest group of items with the same key, and the earliest in a tie. */
+export const mostCommon = <Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): readonly Item[] =>
+  groupsOf(items, keyOf).sort((left, right) => right.length - left.length)[0] ?? [];

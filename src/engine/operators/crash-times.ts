@@ -10,10 +10,10 @@ import { markBytes } from "../byte-order-mark.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { canonicalOrigins } from "../formats/canonical/sources.js";
 import { monthOf } from "../formats/definitions/known/yearless-logs.js";
-import { splitLines } from "../formats/lines/lines.js";
+import { NEWLINE, splitLines } from "../formats/lines/lines.js";
 import { CRASH_REACH_BYTES, hasCrashRule } from "../formats/lines/record-shapes.js";
 import { type Format, isWrapperTimed } from "../formats/model/format.js";
-import { runFieldProgram } from "../formats/parsing/parse-line.js";
+import { lineTime } from "../formats/parsing/parse-line.js";
 import type { FieldColumns } from "../formats/steps/field-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
@@ -21,12 +21,10 @@ import { SavedRows } from "./saved-rows.js";
 import { TraceMarks } from "./trace-marks.js";
 
 const HALF_YEAR_MS = 180 * DAY_MS;
-const NEWLINE = 0x0a;
 /** The preceding record usually starts within this distance. */
 const USUAL_BYTES = 2048;
 /** A tail searches this far before the text that was appended. */
 const MAX_EARLIER_BYTES = 4 * 1024 * 1024;
-const TIME = new Set([RECORD_TIME]);
 
 /** The text that a scan is splitting into rows. `LineReader` implements it. */
 export interface ScannedText {
@@ -165,7 +163,7 @@ export class CrashTimes {
       const isFileStart = text.length < length;
       const first = isFileStart ? markBytes(text) : text.indexOf(NEWLINE) + 1 || text.length;
       for (const candidate of splitLines(text.subarray(first)).toReversed()) {
-        const micros = runFieldProgram(this.#format, candidate, TIME)?.values.get(RECORD_TIME);
+        const micros = lineTime(this.#format, candidate);
         if (typeof micros === "bigint") return micros;
       }
       if (isFileStart || length < step) break;

@@ -5,10 +5,9 @@
 
 import type { Batch, Column } from "../batches/batch.js";
 import type { ByteReader } from "../byte-reader.js";
-import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import type { Format } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
-import { runFieldProgram } from "../formats/parsing/parse-line.js";
+import { lineTime } from "../formats/parsing/parse-line.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
 import { readBytes } from "./read-fully.js";
 
@@ -18,7 +17,6 @@ const START_BYTES = 256;
 /** A longer line has no time to pass on. */
 const MAX_LINE_BYTES = 16 * 1024;
 const NEWLINE = 0x0a;
-const TIME = new Set([RECORD_TIME]);
 
 export class InheritedTimes {
   readonly #batch: Batch;
@@ -52,7 +50,7 @@ export class InheritedTimes {
         latin1Of(text.subarray(at, end < 0 ? undefined : end)).replace(/^\xef\xbb\xbf|\r$/g, ""),
         "latin1",
       );
-      const micros = this.#isTimed(line) ? runFieldProgram(this.#format, line, TIME)?.values.get(RECORD_TIME) : null;
+      const micros = this.#isTimed(line) ? lineTime(this.#format, line) : null;
       if (typeof micros === "bigint") this.#last = { position: filePosition + BigInt(from + at), micros };
       before = at;
     }

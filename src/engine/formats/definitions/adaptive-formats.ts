@@ -5,6 +5,7 @@
  */
 
 import { CACHES } from "../../../base/cache-limits.js";
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { RecoveringCache } from "../../../base/recovering-cache.js";
 import { SampledKeys } from "../canonical/sampled-keys.js";
 import { STATUS_LINES } from "../lines/classify-line.js";
@@ -35,11 +36,9 @@ const known = new RecoveringCache<string, Format>({
 
 /** Like `formatByName`, with the rules for unusual records. */
 export function adaptiveFormat(text: string): Format {
-  const cached = known.get(text);
-  if (cached !== undefined) return cached;
-  const format = withHostPair(text, withAuditQuotes(adapt(parseSpec(text)) ?? formatByName(text)));
-  known.set(text, format);
-  return format;
+  return getOrCreate(known, text, () =>
+    withHostPair(text, withAuditQuotes(adapt(parseSpec(text)) ?? formatByName(text))),
+  );
 }
 
 /** Only some types of Linux audit records have quotes. */

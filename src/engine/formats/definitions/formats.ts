@@ -9,6 +9,7 @@
 
 import { unreachable } from "../../../base/assert.js";
 import { CACHES } from "../../../base/cache-limits.js";
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { RecoveringCache } from "../../../base/recovering-cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { cleanText } from "../lines/clean-text.js";
@@ -98,10 +99,7 @@ const made = new RecoveringCache<string, Format>({
  */
 export function formatByName(text: string): Format {
   const known = byName.get(text) ?? made.get(text) ?? byName.get(text.toLowerCase());
-  if (known !== undefined) return known;
-  const format = buildFormat(parseSpec(text));
-  made.set(text, format);
-  return format;
+  return known ?? getOrCreate(made, text, () => buildFormat(parseSpec(text)));
 }
 
 function buildFormat(spec: FormatSpec): Format {

@@ -18,7 +18,7 @@ import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
 import { withPrefix } from "../model/spec-syntax.js";
 import { bareSecondsOf, QUOTED, secondsPattern } from "./bare-seconds.js";
-import { REQUEST_PARTS } from "./known/access-log.js";
+import { requestParts } from "./known/request-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
 export const PAIR_KEY = new RegExp(`^${KEY}$`);
@@ -221,16 +221,8 @@ export function ltsvFormat(list: string): Format {
   });
   const fields = columns.map(({ field }) => field);
   const derivations = columns.flatMap((column) => column.derivations);
-  const partOf = (name: string): string => {
-    if (fields.some((field) => field.name === name)) return `${name} within`;
-    fields.push(fieldNamed(name));
-    return name;
-  };
-  for (const part of isAccessLog ? REQUEST_PARTS : []) {
-    if (part.kind === "url") derivations.push({ ...part, path: partOf("path"), query: partOf("query") });
-    if (part.kind !== "request" || !has("req")) continue;
-    derivations.push({ ...part, method: partOf("method"), url: partOf("url"), protocol: partOf("protocol") });
-  }
+  const names = fields.map(({ name }) => name);
+  if (isAccessLog) derivations.push(...requestParts(names, has("req"), (name) => fields.push(fieldNamed(name))));
   return {
     name: `ltsv:${list}`,
     description: "labeled tab-separated values",

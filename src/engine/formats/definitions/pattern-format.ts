@@ -16,7 +16,7 @@ import {
   fieldNamed,
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
-import { REQUEST_PARTS } from "./known/access-log.js";
+import { requestParts } from "./known/request-log.js";
 
 const PATTERN_PREFIX = "re:";
 
@@ -60,7 +60,8 @@ function formatOf(pattern: string, { names }: LinePattern): Format {
     derivations.push({ kind: "convert", from, field: name, conversion });
     return { field: from, index };
   });
-  addRequestParts(fields, derivations);
+  const taken = fields.map(({ name }) => name);
+  derivations.push(...requestParts(taken, taken.includes("request"), (name) => fields.push(fieldNamed(name))));
   return {
     name: `${PATTERN_PREFIX}${pattern}`,
     description: "a regular expression",
@@ -101,23 +102,4 @@ const takesNumbers = (node: PatternNode): boolean =>
 function conversionOf(type: ValueType): Exclude<Conversion, { readonly type: "string" }> | undefined {
   if (type === "timestamp") return { type, layout: "any" };
   return type === "i64" || type === "f64" || type === "bool" ? { type } : undefined;
-}
-
-/** Derives the method and URL from a `request` group, unless other groups have those names. */
-function addRequestParts(fields: FieldSpec[], derivations: Derivation[]): void {
-  const has = (name: string): boolean => fields.some((field) => field.name === name);
-  const partOf = (name: string): string => {
-    if (has(name)) return `${name} within`;
-    fields.push(fieldNamed(name));
-    return name;
-  };
-  for (const part of REQUEST_PARTS) {
-    if (part.kind === "pick" || !has(part.from)) continue;
-    if (part.kind === "request") {
-      const [method, url, protocol] = [partOf(part.method), partOf(part.url), partOf(part.protocol)];
-      derivations.push({ ...part, method, url, protocol });
-    } else if (part.kind === "url") {
-      derivations.push({ ...part, path: partOf(part.path), query: partOf(part.query) });
-    }
-  }
 }

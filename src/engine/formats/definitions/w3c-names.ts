@@ -1,5 +1,7 @@
 /** Standard field names for W3C columns. Other columns keep their names, normalized: `s-port` becomes `s_port`. */
 
+import { plainName } from "./templates/template-parts.js";
+
 const NAMES: Readonly<Record<string, string>> = {
   "c-ip": "remote_addr",
   "cs-username": "remote_user",
@@ -31,13 +33,7 @@ const NAMES: Readonly<Record<string, string>> = {
 const COUNTS = /(?:^|[-_])(?:bytes|count|length|port|size|substatus)$|^sc-win32-status$/i;
 
 /** Returns the field name of a column. */
-export const w3cFieldName = (column: string): string =>
-  NAMES[column.toLowerCase()] ??
-  (column
-    .replace(/\W+/g, "_")
-    .replace(/^_+|_+$/g, "")
-    .toLowerCase() ||
-    "unnamed");
+export const w3cFieldName = (column: string): string => NAMES[column.toLowerCase()] ?? plainName(column);
 
 /** Tests whether a nonstandard column holds integers. */
 export const isW3cCount = (column: string): boolean => COUNTS.test(column);

@@ -3,7 +3,7 @@
  * fields with the time, the level and the message. All others are fields inside the text; see assembly/xml-fields.ts.
  */
 
-import { groupsOf } from "../../../base/group-by.js";
+import { mostCommon } from "../../../base/group-by.js";
 import { timeOfInstant } from "../canonical/key-derivations.js";
 import { timeOfText } from "../canonical/times.js";
 import { literal } from "../lines/record-shapes.js";
@@ -100,7 +100,7 @@ function recordsIn(
   let outer: string | undefined;
   let records = timed(outlineOf(text));
   for (;;) {
-    const [namesakes = []] = groupsOf(records, ({ name }) => name).sort((left, right) => right.length - left.length);
+    const namesakes = mostCommon(records, ({ name }) => name);
     const [first, second] = namesakes;
     if (first === undefined) return undefined;
     const wrapper = records.slice(0, MAX_PROBED_WRAPPERS).find((one) => encloses(one, second === undefined));

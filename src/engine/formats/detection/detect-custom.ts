@@ -8,6 +8,7 @@ import { withoutFieldSets } from "../model/field-set-prefix.js";
 import { FormatError } from "../model/format-error.js";
 import { parseSpec, printBase, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 import { runFieldProgram } from "../parsing/parse-line.js";
+import type { Detection } from "./detect-lines.js";
 
 /** A built-in format must parse this many times as many lines to win. */
 const CUSTOM_LEAD = 1.5;
@@ -35,10 +36,7 @@ export function requestInZone(requested: string | undefined, zone: string | unde
 }
 
 /** A format string, and why it was chosen. */
-interface Choice {
-  readonly format: string;
-  readonly reason: () => string;
-}
+type Choice = Omit<Detection, "parsed">;
 
 /** Resolves a format string for a sample, like `resolveFormat`. */
 type Resolve = (text: string, lines: readonly Uint8Array[]) => string;
@@ -50,7 +48,7 @@ type Resolve = (text: string, lines: readonly Uint8Array[]) => string;
 export function preferCustom(
   own: readonly string[],
   lines: readonly Uint8Array[],
-  found: Choice & { readonly parsed: number },
+  found: Detection,
   resolve: Resolve,
 ): Choice {
   const sampled = lines.filter((line) => line.length > 0).slice(0, SAMPLED_LINES);

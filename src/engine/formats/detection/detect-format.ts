@@ -33,21 +33,16 @@ import type { Prefix } from "../model/format-spec.js";
 import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 import type { SampleLines } from "../model/traits.js";
 import { detectionAmong, preferCustom } from "./detect-custom.js";
-import { detectLines, detectLinesLike } from "./detect-lines.js";
+import { type Detection, detectLines, detectLinesLike } from "./detect-lines.js";
 import { withOtherFormats } from "./detect-others.js";
 import { fitOf } from "./format-fit.js";
 import { preferTable } from "./prefer-table.js";
 
 export { type FormatSample, sampleLines } from "../lines/sample-lines.js";
 
-export interface DetectedFormat {
-  /** A format string for `formatByName`. */
-  readonly format: string;
-  /** Number of sample lines examined. `parsed` is the number that the format parses. */
+export interface DetectedFormat extends Detection {
+  /** Number of sample lines examined. */
   readonly lines: number;
-  readonly parsed: number;
-  /** Explains the choice and lists the runners-up. */
-  readonly reason: () => string;
 }
 
 /**

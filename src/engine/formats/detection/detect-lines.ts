@@ -25,9 +25,11 @@ import { allFits, bestFit, dropsEndOfTimestamp, type Fit, fitOf, hasRecords, par
 import { proposals } from "./proposals.js";
 
 export interface Detection {
+  /** A format string for `formatByName`. */
   readonly format: string;
   /** Number of sampled lines that the format parses. */
   readonly parsed: number;
+  /** Explains the choice and lists the runners-up. */
   readonly reason: () => string;
 }
 

@@ -17,17 +17,13 @@ import { splitLines } from "../lines/lines.js";
 import type { FormatSample } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { widerType } from "../model/guessed-types.js";
-import { latin1Of } from "../model/latin1.js";
 import { runFieldProgram } from "../parsing/parse-line.js";
-import { HEADER_BYTES, hasSecondLevel } from "./doubts.js";
+import { hasSecondLevel, headerOf } from "./doubts.js";
 
 const [LEVEL, MESSAGE] = [canonicalValue("_level"), canonicalValue("_message")];
 const NAMES: ReadonlySet<string> = new Set([RECORD_TIME, LEVEL, MESSAGE]);
 /** Only the last lines are parsed, so that the cost does not depend on how fast a log grows. */
 const PARSED_LINES = 16;
-
-const startOf = (value: unknown): string =>
-  value instanceof Uint8Array ? latin1Of(value.subarray(0, HEADER_BYTES)) : "";
 
 /** Turns `[main] 2026` into `[a]`, and `2026-03-02` into `0-0`. */
 const shapeOf = (header: string): string =>
@@ -40,13 +36,13 @@ const shapeOf = (header: string): string =>
 function problemsOfLine(format: Format, line: Uint8Array): readonly string[] {
   const [parsed, look] = [runFieldProgram(format, line, NAMES), new LineClass(line)];
   if (parsed === undefined) return [`unparsed ${shapeOf(look.start)}`];
-  const [level = "", message = ""] = [LEVEL, MESSAGE].map((name) => startOf(parsed.values.get(name)));
+  const [level = "", message = ""] = [LEVEL, MESSAGE].map((name) => headerOf(parsed.values.get(name)));
   const searchesLevel = format.derivations.some(({ kind }) => kind === "level-within");
   const problems = {
     partial: !parsed.isWhole || parsed.malformed > 0,
     [`no time ${shapeOf(look.start)}`]: typeof parsed.values.get(RECORD_TIME) !== "bigint",
     "no level": level === "" && look.mayBeProblem,
-    "two levels": searchesLevel && hasSecondLevel({ level, header: startOf(line), message }),
+    "two levels": searchesLevel && hasSecondLevel({ level, header: headerOf(line), message }),
     "message code": hasMessageCode(line),
     request: format.isPlain === true && hasBareRequest(line),
   };

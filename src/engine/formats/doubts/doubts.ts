@@ -93,7 +93,7 @@ const RECORD_MESSAGE = canonicalValue("_message");
 const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, RECORD_MESSAGE, "container_time"]);
 const PROBED_RECORDS = 20;
 const FEW_RECORDS = 50;
-export const HEADER_BYTES = 200;
+const HEADER_BYTES = 200;
 const MAX_OFFSET_MINUTES = 14 * 60;
 const MONTH_MS = 31 * DAY_MS;
 
@@ -116,6 +116,10 @@ const SECOND_LEVEL = new RegExp(
 /** Returns the part of a line in which a date would be. */
 const aroundClock = (header: string): string => /^.*?\d:\d\d:\d\d\S*(?: [\d/.-]+)?/.exec(header)?.[0] ?? "";
 
+/** Returns the start of a text value, or an empty string for any other. */
+export const headerOf = (value: unknown): string =>
+  value instanceof Uint8Array ? latin1Of(value.subarray(0, HEADER_BYTES)) : "";
+
 function rowOf(format: Format, record: LogRecord): Row | undefined {
   const row = readRecord(format, record, NAMES);
   if (typeof row === "string") return undefined;
@@ -123,12 +127,8 @@ function rowOf(format: Format, record: LogRecord): Row | undefined {
     const value = row.values.get(name);
     return typeof value === "bigint" ? value : undefined;
   });
-  const [level = "", message = "", header = ""] = [
-    row.values.get(RECORD_LEVEL),
-    row.values.get(RECORD_MESSAGE),
-    record.first,
-  ].map((value) => (value instanceof Uint8Array ? latin1Of(value.subarray(0, HEADER_BYTES)) : ""));
-  return { record, line: record.first, header, time, containerTime, level, message };
+  const [level = "", message = ""] = [RECORD_LEVEL, RECORD_MESSAGE].map((name) => headerOf(row.values.get(name)));
+  return { record, line: record.first, header: headerOf(record.first), time, containerTime, level, message };
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { formatByName } from "../definitions/formats.js";
 import { recordSpecOf } from "../definitions/record-formats.js";
-import { type LogRecord, splitLines } from "../lines/lines.js";
+import { type LogRecord, NEWLINE, splitLines } from "../lines/lines.js";
 import { rolesOf, WORD } from "../model/actor-words.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
@@ -26,7 +26,6 @@ const MISSED_COLUMN_BYTES = 32 * 1024;
 const MAX_RECORDS = 300;
 /** The values must show in this share of this many records. */
 const EVIDENCE = { records: 40, share: 0.3 };
-const NEWLINE = 0x0a;
 
 const doubtOf = ({ column, key }: MissedColumn): string => `missed ${column}${key === undefined ? "" : ` ${key}`}`;
 

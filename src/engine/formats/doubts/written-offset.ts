@@ -1,21 +1,19 @@
 /** Finds the UTC offset with which a log writes its timestamps. A time range without a zone is then probably meant in that offset. */
 
-import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { type FormatSample, partsOf } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
-import { runFieldProgram } from "../parsing/parse-line.js";
+import { lineTime } from "../parsing/parse-line.js";
 
 const PREFIX = "offset:";
 /** This much of the start and of the end of a sample is examined. */
 const EDGE_BYTES = 2048;
 const PROBED_LINES = 4;
 const CLOCK_AND_OFFSET = /(\d\d:\d\d:\d\d)(?:[.,]\d+)? ?([+-])(?!00:?00)(0\d|1[0-4]):?([0-5]\d)/g;
-const TIME = new Set([RECORD_TIME]);
 
 /** Returns the offset of the timestamp that a line's `_time` comes from, "" if it has none other than zero, and nothing without a time. */
 function offsetIn(format: string, line: string): readonly string[] {
-  const time = runFieldProgram(formatByName(format), Buffer.from(line, "latin1"), TIME)?.values.get(RECORD_TIME);
+  const time = lineTime(formatByName(format), Buffer.from(line, "latin1"));
   if (typeof time !== "bigint") return [];
   for (const [, clock, sign, hours, minutes] of line.matchAll(CLOCK_AND_OFFSET)) {
     const offsetSeconds = (sign === "-" ? -60 : 60) * (Number(hours) * 60 + Number(minutes));

@@ -3,6 +3,7 @@
  * line, titles and blank lines.
  */
 
+import { mostCommon } from "../../../base/group-by.js";
 import { csvTokens, type RecordToken } from "../lines/tokens.js";
 import { latin1Of, unicodeOf } from "../model/latin1.js";
 
@@ -56,12 +57,9 @@ export function csvDelimiter(lines: readonly Uint8Array[]): string {
 
 /** Returns the most common number of values per line, ignoring lines with only one. */
 function typicalWidth(lines: readonly string[], delimiter: string): number | undefined {
-  const counts = new Map<number, number>();
-  for (const line of lines) {
-    const width = line.includes(delimiter) ? (csvTokens(line, delimiter)?.length ?? 0) : 0;
-    if (width > 1) counts.set(width, (counts.get(width) ?? 0) + 1);
-  }
-  return [...counts].sort(([, left], [, right]) => right - left)[0]?.[0];
+  const widths = lines.map((line) => (line.includes(delimiter) ? (csvTokens(line, delimiter)?.length ?? 0) : 0));
+  const several = widths.filter((width) => width > 1);
+  return mostCommon(several, (width) => width)[0];
 }
 
 /** Returns undefined if there is no header line, or if it cannot be tokenized. */

@@ -2,7 +2,6 @@
 
 import { DAY_MS } from "../../../base/time-units.js";
 import { parseTime } from "../../time/time-layouts.js";
-import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { CONTAINER_WRAPPERS } from "../definitions/known/container-logs.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
@@ -12,14 +11,10 @@ import type { Format } from "../model/format.js";
 import { type FormatSpec, hasMonth, mapMonths } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
-import { runFieldProgram } from "../parsing/parse-line.js";
+import { lineTime } from "../parsing/parse-line.js";
+import { EDGE_BYTES, EDGE_LINES } from "./wall-clock.js";
 
 const YEAR_MS = 365.25 * DAY_MS;
-const TIME = new Set([RECORD_TIME]);
-/** Bytes at either end of a sample in which a timestamp is looked for. */
-const EDGE_BYTES = 8 * 1024;
-/** Number of lines that are tried there. */
-const EDGE_LINES = 50;
 
 /** Returns the first or the last timestamp of a sample, in Unix milliseconds. */
 export function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" | "last"): number | undefined {
@@ -27,7 +22,7 @@ export function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" |
   const lines =
     edge === "first" ? splitLines(text.subarray(0, EDGE_BYTES)) : splitLines(text.subarray(-EDGE_BYTES)).toReversed();
   for (const line of lines.slice(0, EDGE_LINES)) {
-    const time = runFieldProgram(format, line, TIME)?.values.get(RECORD_TIME);
+    const time = lineTime(format, line);
     if (typeof time === "bigint") return Number(time / 1000n);
   }
   return undefined;
@@ -84,7 +79,7 @@ export function yearlessTimesMs(text: string, lines: readonly Uint8Array[]): rea
   const timesBy = (name: string): readonly unknown[] => {
     const format = formatByName(name);
     return [format, ...(format.others?.formats ?? [])].flatMap((one) =>
-      spread(lines, PROBED_LINES).map((line) => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME)),
+      spread(lines, PROBED_LINES).map((line) => lineTime(one, line)),
     );
   };
   const shifted = timesBy(printSpec(mapMonths(parseSpec(text), () => "2000-12")));
@@ -130,7 +125,7 @@ function headerLeadMs(text: string, sample: FormatSample): number | undefined {
     ({ name }) => !hasMonth(splitHeader(parseSpec(name)).message),
   );
   for (const line of linesOf(sample).sampled) {
-    const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);
+    const timeBy = (one: Format): unknown => lineTime(one, line);
     const [own, headers] = [inner.map(timeBy).find((time) => time !== undefined), timeBy(outer)];
     if (typeof own !== "bigint" || typeof headers !== "bigint" || own === headers) continue;
     const leadMs = Number((headers - own) / 1000n);

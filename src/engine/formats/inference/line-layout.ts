@@ -1,6 +1,6 @@
 /** Divides the lines of an access log into columns and the literal text between them. */
 
-import { groupsOf } from "../../../base/group-by.js";
+import { mostCommon } from "../../../base/group-by.js";
 
 export const CLF_TIME = String.raw`\d\d/[A-Z][a-z]{2}/\d{4}:\d\d:\d\d:\d\d [+-]\d{4}`;
 export const ISO_TIME = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?`;
@@ -32,11 +32,6 @@ export interface LineLayout {
 
 const shapeOf = (text: string): string =>
   text.replace(VALUE, (all, value: string) => all.slice(0, -value.length) + (value.startsWith('"') ? '"\n"' : "\n"));
-
-/** Returns the largest group of items with the same key, and the earliest in a tie. */
-function mostCommon<Item>(items: readonly Item[], keyOf: (item: Item) => string | number): readonly Item[] {
-  return groupsOf(items, keyOf).sort((left, right) => right.length - left.length)[0] ?? [];
-}
 
 function cellsOf(line: string, separator: string): readonly string[] {
   const masked = line.replace(new RegExp(QUOTED, "g"), (quoted) => "_".repeat(quoted.length));

@@ -1,6 +1,6 @@
 /** Recognizes a log whose records start with a marker line and have their time in the next line, as ModSecurity's audit log does. */
 
-import { groupsOf } from "../../../base/group-by.js";
+import { mostCommon } from "../../../base/group-by.js";
 import { hasShape, startsRecord } from "../lines/line-kinds.js";
 import { literal, SHAPE_CHARACTERS } from "../lines/record-shapes.js";
 import { latin1Of } from "../model/latin1.js";
@@ -37,9 +37,7 @@ export function markedRecords(head: readonly Uint8Array[]): MarkedRecords | unde
     if (header === undefined || !MARKS.includes(marker[0] ?? 0) || marker.length > MAX_MARKER_BYTES) return [];
     return MARKER.test(latin1Of(marker)) && !hasClock(marker) && hasClock(header) ? { marker, header } : [];
   });
-  const [group = []] = groupsOf(starts, ({ marker }) => shapeOf(marker)).sort(
-    (left, right) => right.length - left.length,
-  );
+  const group = mostCommon(starts, ({ marker }) => shapeOf(marker));
   const [first] = group;
   if (first === undefined) return undefined;
   const shape = shapeOf(first.marker);

@@ -4,6 +4,7 @@
  */
 
 import { CACHES } from "../../../base/cache-limits.js";
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { RecoveringCache } from "../../../base/recovering-cache.js";
 import type { GuessedType, RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
@@ -89,9 +90,7 @@ export function formatWithKeys(text: string, keys: readonly RecordKey[] = [], is
   const formatOf = isAdaptive ? adaptiveFormat : formatByName;
   if (keys.length === 0) return withCanonicalFields(formatOf(text));
   const key = `${text}\0${JSON.stringify(keys)}\0${isAdaptive}`;
-  const format = keyedFormats.get(key) ?? buildWithKeys(text, keys, formatOf);
-  if (!keyedFormats.has(key)) keyedFormats.set(key, format);
-  return format;
+  return getOrCreate(keyedFormats, key, () => buildWithKeys(text, keys, formatOf));
 }
 
 /** Gives the columns that vary between logs the types in which the scan reads them. */

@@ -2,13 +2,12 @@
 
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
-import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { splitLines } from "../lines/lines.js";
 import type { FormatSample } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
-import { runFieldProgram } from "../parsing/parse-line.js";
+import { lineTime } from "../parsing/parse-line.js";
 
 /** Times are local, and count milliseconds as if they were in UTC. */
 export interface WallClock {
@@ -27,11 +26,10 @@ export interface LastTime {
   isInOrder(): boolean;
 }
 
-const TIME = new Set([RECORD_TIME]);
 /** Bytes at either end of a sample in which a timestamp is looked for. */
 export const EDGE_BYTES = 8 * 1024;
 /** Number of lines that are tried there. */
-const EDGE_LINES = 50;
+export const EDGE_LINES = 50;
 const ORDERED_LINES = 10;
 const MAX_DISORDER_MS = 10 * MINUTE_MS;
 
@@ -58,7 +56,7 @@ class ClockReader {
   }
 
   timeOf(line: Uint8Array, probe = this.#probes[0]): number | undefined {
-    const time = runFieldProgram(probe, line, TIME)?.values.get(RECORD_TIME);
+    const time = lineTime(probe, line);
     return typeof time === "bigint" ? Number(time / 1000n) : undefined;
   }
 

@@ -5,12 +5,11 @@
 
 import { timeZoneNamed } from "../../time/time-zone.js";
 import { ZONE_MINUTES } from "../../time/zone-names.js";
-import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { hasProse } from "../lines/line-kinds.js";
 import { spread } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
-import { runFieldProgram } from "../parsing/parse-line.js";
+import { lineTime } from "../parsing/parse-line.js";
 
 interface Clock {
   /** Seconds since midnight, as written. */
@@ -126,7 +125,6 @@ function ignoredZoneIn([clock]: readonly Clock[], micros: bigint): string | unde
   return leadOf({ seconds: clock.seconds, zone: undefined }, micros) === 0 ? clock.zone : undefined;
 }
 
-const TIME = new Set([RECORD_TIME]);
 /** Matches wherever {@link CLOCKS} finds a zone other than `Z`, and takes far less time to compile. */
 const MAY_HAVE_ZONE = /\d:\d\d:\d\d[\d.,:;_'/|\t ()[\]<>AaPpMm\x80-\xff]*(?:[+-]\d|[A-Z][A-Za-z]|",")/;
 
@@ -140,7 +138,7 @@ export function unparsedZone(text: string, lines: readonly Uint8Array[]): string
   const zoneOf = (line: Uint8Array): readonly (string | undefined)[] => {
     const clocks = clocksIn(textOf(line));
     if (minutesEast(clocks[0]?.zone) === 0) return clocks.length === 0 ? [] : [undefined];
-    const time = runFieldProgram(formatByName(text), line, TIME)?.values.get(RECORD_TIME);
+    const time = lineTime(formatByName(text), line);
     return typeof time === "bigint" ? [ignoredZoneIn(clocks, time)] : [];
   };
   const probes = [...spread(lines, PROBED_LINES), ...lines.slice(-1)];

@@ -1,6 +1,6 @@
 /** Lines and records as views into a text. */
 
-const NEWLINE = 0x0a;
+export const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
 /** A record: its first line, its text through the last nonempty line, and its line count. */

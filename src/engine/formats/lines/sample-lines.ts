@@ -7,7 +7,7 @@ import { latin1Of } from "../model/latin1.js";
 import type { SampleLines } from "../model/traits.js";
 import { cleanText } from "./clean-text.js";
 import { isTrace } from "./line-kinds.js";
-import { splitLines } from "./lines.js";
+import { joinLines, NEWLINE, splitLines } from "./lines.js";
 import { sampleCache } from "./sample-cache.js";
 
 /** Parts of a file, and its modification time, which supplies the year for timestamps without one. */
@@ -32,7 +32,6 @@ export const GIVE_UP_LINES = 25;
 const PART_LINES = 33;
 /** If lines are long, the middle and the end have few. The start then contributes as few, but at least this many. */
 const MIN_START_LINES = 10;
-const NEWLINE = 0x0a;
 
 /** Returns the start, middle and end of a sample, without truncated lines. A sample of one line keeps that line. */
 export function partsOf({ bytes, isWhole = false, middle, end }: FormatSample): readonly Uint8Array[] {
@@ -115,10 +114,9 @@ const follows = (line: Uint8Array, previous: Uint8Array): boolean =>
 /** Lines can be joined into records only if they are adjacent in one buffer. */
 function inOneBuffer(lines: readonly Uint8Array[]): readonly Uint8Array[] {
   if (lines.every((line, index) => index === 0 || follows(line, lines[index - 1] ?? line))) return lines;
-  const buffer = new Uint8Array(lines.reduce((sum, { length }) => sum + length + 1, 0)).fill(NEWLINE);
+  const buffer = joinLines(lines);
   let end = -1;
   return lines.map((line) => {
-    buffer.set(line, end + 1);
     end += 1 + line.length;
     return buffer.subarray(end - line.length, end);
   });

@@ -9,6 +9,7 @@ import { SCRATCH_ROWS, type Scratch, withText } from "../../batches/scratch.js";
 import { noFailures } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { FAILED_CURSOR, LINE_BYTES, VECTOR } from "../../kernels/layout.js";
+import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { joinLines, type LogRecord } from "../lines/lines.js";
 import type { Format } from "../model/format.js";
 import { LEVEL_COLUMN, supplies } from "../model/supplied-columns.js";
@@ -182,3 +183,9 @@ export function runFieldProgram(format: Format, line: Uint8Array, names = NO_NAM
   const read = readLine(format, line, names);
   return typeof read === "string" ? undefined : read;
 }
+
+const TIME = new Set([RECORD_TIME]);
+
+/** Returns the `_time` of a line, or undefined if it does not parse. */
+export const lineTime = (format: Format, line: Uint8Array): FieldValue | undefined =>
+  runFieldProgram(format, line, TIME)?.values.get(RECORD_TIME);

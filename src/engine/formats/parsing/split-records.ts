@@ -12,7 +12,7 @@ import { recordReachOf } from "../lines/record-shapes.js";
 import { linesInPiece, xmlPiecesOf } from "../lines/xml-elements.js";
 import type { ElementRule, Format, RecordJoin } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
-import { csvRuleOf, LineSplitter, type RowKind } from "../steps/line-splitter.js";
+import { csvRuleOf, LineSplitter, type RowKind, splitTextAt } from "../steps/line-splitter.js";
 import { runBetweenNuls } from "../steps/nul-parts.js";
 import { TextJoiner } from "../steps/text-joiner.js";
 import { wrapperReader } from "./unwrap-line.js";
@@ -48,16 +48,9 @@ class TextSplitter {
       return rows;
     };
     const end = start + text.length;
-    const bounds = {
-      textStart: start,
-      textEnd: end,
-      rangeStart: start,
-      rangeEnd: end,
-      isLastText: true,
-      origin: -start,
-    };
+
     this.#splitter.begin();
-    this.#splitter.split({ ...bounds, lineStart: start, searchFrom: start, lastLine: 0 }, this.#kindOf(rule), {
+    this.#splitter.split({ ...splitTextAt(start, end), origin: -start }, this.#kindOf(rule), {
       onBatch: (rows) => (rule.splitsAtNuls === true ? runBetweenNuls(this.#batch, rows, take) : take(rows)),
     });
     return records;

@@ -4,8 +4,7 @@ import type { Batch } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
 import { ACTOR_WORD_SLOTS } from "../../kernels/kernel-constants.js";
 import { actorWords } from "../model/actor-words.js";
-import type { TextDerivation } from "../model/text-derivation.js";
-import type { FieldContext } from "./field-context.js";
+import type { Derived, FieldContext } from "./field-context.js";
 
 /** Stores a hash table with linear probing. A slot has the address of a word (u32), its length (u16) and its roles (u16). */
 function storeActorWords(batch: Batch, words: ReadonlyMap<string, number>): number {
@@ -24,10 +23,7 @@ function storeActorWords(batch: Batch, words: ReadonlyMap<string, number>): numb
 export const actorWordsOf = (batch: Batch): number =>
   batch.shared("actor words", () => storeActorWords(batch, actorWords()));
 
-export function actorStep(
-  context: FieldContext,
-  { kind, from, field }: Extract<TextDerivation, { kind: "client" | "user" }>,
-): Step {
+export function actorStep(context: FieldContext, { kind, from, field }: Derived<"client" | "user">): Step {
   const { batch } = context;
   const words = actorWordsOf(batch);
   const [text, out] = [context.columnOf(from).vector, context.newColumn(field, "string").vector];

@@ -7,7 +7,7 @@ import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
 import { conversionStep } from "./conversion-step.js";
 import { exceptionStep } from "./exception-step.js";
-import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
+import { asciiCodes, type Derived, type FieldContext, wordOf } from "./field-context.js";
 import { hostDerivationStep } from "./host-derivation-step.js";
 import { maskStep } from "./mask-step.js";
 import { messageStep } from "./message-prefix-steps.js";
@@ -19,10 +19,7 @@ import { typeCheckStep } from "./type-checks.js";
 const METHOD_AND_URL = /^[A-Z]+ (?:\/|https?:)/;
 
 /** Compiles a required derivation. A line on which it fails is unparsed. */
-export function requireStep(
-  context: FieldContext,
-  derivation: Extract<Derivation, { kind: "convert" | "time-within" }>,
-): Step {
+export function requireStep(context: FieldContext, derivation: Derived<"convert" | "time-within">): Step {
   const { batch } = context;
   const tokens = context.columnOf(derivation.from);
   const isTime = derivation.kind === "time-within";
@@ -38,7 +35,7 @@ export function requireStep(
 
 function timeWithinStep(
   context: FieldContext,
-  { from, layout, reach }: Extract<Derivation, { kind: "time-within" }>,
+  { from, layout, reach }: Derived<"time-within">,
   out: Column,
 ): (rows: number) => void {
   const { vector } = context.columnOf(from);
@@ -124,7 +121,7 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
   }
 }
 
-function convertStep(context: FieldContext, derivation: Extract<Derivation, { kind: "convert" }>): Step {
+function convertStep(context: FieldContext, derivation: Derived<"convert">): Step {
   const { batch } = context;
   const { from, field, conversion, guessed } = derivation;
   const kinds = guessed === undefined ? 0 : context.allocateKinds();
@@ -139,7 +136,7 @@ function convertStep(context: FieldContext, derivation: Extract<Derivation, { ki
   };
 }
 
-function joinStep(context: FieldContext, derivation: Extract<Derivation, { kind: "join-url" }>): Step {
+function joinStep(context: FieldContext, derivation: Derived<"join-url">): Step {
   const { call } = context.batch.kernels;
   const { separator = "?" } = derivation;
   const path = context.columnOf(derivation.from).vector;

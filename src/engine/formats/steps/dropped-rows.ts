@@ -1,5 +1,6 @@
 /** Turns the rows of a batch in which a value became NULL into {@link DroppedValues}. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { type DropCause, MAX_COLUMN_LENGTH, MAX_EXAMPLE_BYTES, mergeDropped } from "../../../job/dropped-values.js";
 import type { Batch, Column } from "../../batches/batch.js";
 import type { ScanFailures } from "../../batches/step.js";
@@ -67,12 +68,11 @@ export class DroppedRows {
 
   #seenIn(name: string): Address {
     const { call, memory } = this.#batch.kernels;
-    const known = this.#seen.get(name);
-    if (known !== undefined) return known;
-    const seen = this.#batch.shared(`counted rows of ${name}`, () => memory.allocate(BATCH_ROWS).address);
-    call.clearMemory(seen, BATCH_ROWS);
-    this.#seen.set(name, seen);
-    return seen;
+    return getOrCreate(this.#seen, name, () => {
+      const seen = this.#batch.shared(`counted rows of ${name}`, () => memory.allocate(BATCH_ROWS).address);
+      call.clearMemory(seen, BATCH_ROWS);
+      return seen;
+    });
   }
 }
 

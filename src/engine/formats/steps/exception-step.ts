@@ -2,12 +2,11 @@
 
 import type { Step } from "../../batches/step.js";
 import { exceptionFinder } from "../../traces/exception-finder.js";
-import type { Derivation } from "../model/format.js";
-import type { FieldContext } from "./field-context.js";
+import type { Derived, FieldContext } from "./field-context.js";
 
 export function exceptionStep(
   context: FieldContext,
-  { from, type, message, signature, isJoined, spansRows }: Extract<Derivation, { kind: "exception" }>,
+  { from, type, message, signature, isJoined, spansRows }: Derived<"exception">,
 ): Step {
   const { batch } = context;
   const { call } = batch.kernels;

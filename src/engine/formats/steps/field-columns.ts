@@ -107,7 +107,7 @@ export class FieldColumns {
     this.raw = isNested || format.cleanup !== undefined || names.has("_raw") ? this.#addRaw() : 0;
     this.#zone = format.zone && storeZone(batch, format.zone.rules);
     this.#addCleanup(names.has("_raw"));
-    if (needed.has(RECORD_TEXT) && !isNested) this.#addRecordText(format.startShapes !== undefined);
+    if (needed.has(RECORD_TEXT) && !isNested) this.#addText(RECORD_TEXT, format.startShapes !== undefined);
     const lateSteps = this.#addRequired();
     this.#steps.push((rows) => batch.kernels.call.markParsed(batch.lines, rows, batch.live));
     if (this.#hasRecords || format.required[0]?.kind === "csv") {
@@ -201,28 +201,23 @@ export class FieldColumns {
   }
 
   #addRaw(): Address {
-    const { call } = this.#batch.kernels;
-    const values = this.format.joins === undefined ? this.#batch.allocateSpans() : this.#batch.joinedRaws;
-    this.#context.columns.set("_raw", this.#batch.newColumnOver("string", values));
-    const { lines, records } = this.#batch;
-    if (this.format.joins !== undefined) return values;
-    const isLine = this.format.startShapes === undefined;
-    this.#steps.push((rows) =>
-      isLine ? call.copyLines(lines, rows, values) : call.copyRecords(lines, records, rows, values),
-    );
-    return values;
+    const { joins, startShapes } = this.format;
+    if (joins === undefined) return this.#addText("_raw", startShapes !== undefined);
+    this.#context.columns.set("_raw", this.#batch.newColumnOver("string", this.#batch.joinedRaws));
+    return this.#batch.joinedRaws;
   }
 
   /** Saves the text at the cursors, through the end of the line or, with `isMultiline`, of the record. */
-  #addRecordText(isMultiline: boolean): void {
+  #addText(name: string, isMultiline: boolean): Address {
     const { kernels, lines, records } = this.#batch;
     const values = this.#batch.allocateSpans();
-    this.#context.columns.set(RECORD_TEXT, this.#batch.newColumnOver("string", values));
+    this.#context.columns.set(name, this.#batch.newColumnOver("string", values));
     this.#steps.push((rows) =>
       isMultiline
         ? kernels.call.copyRecords(lines, records, rows, values)
         : kernels.call.copyLines(lines, rows, values),
     );
+    return values;
   }
 
   #addCleanup(readsRaw: boolean): void {
@@ -249,7 +244,7 @@ export class FieldColumns {
         failures.unparsed += take(rows);
       });
       lateSteps.push(...late);
-      if (operation === innermost && this.#context.needed.has(RECORD_TEXT)) this.#addRecordText(false);
+      if (operation === innermost && this.#context.needed.has(RECORD_TEXT)) this.#addText(RECORD_TEXT, false);
     }
     for (const derivation of this.format.derivations) {
       if ((derivation.kind === "convert" || derivation.kind === "time-within") && isRequired(derivation)) {

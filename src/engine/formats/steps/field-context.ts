@@ -6,10 +6,16 @@ import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { ScanFailures } from "../../batches/step.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { ValueType } from "../../plan.js";
-import type { RecordOperation } from "../model/format.js";
+import type { Derivation, FieldOperation, RecordOperation } from "../model/format.js";
 import { DroppedFields } from "./dropped-fields.js";
 
 const NOT_NEEDED = 0;
+
+export type Operation<Kind extends FieldOperation["kind"]> = Extract<FieldOperation, { kind: Kind }>;
+export type Derived<Kind extends Derivation["kind"]> = Extract<Derivation, { kind: Kind }>;
+
+/** Runs an operation on a batch, and returns what its kernel counts. */
+export type Take = (rows: number) => number;
 
 /** Receives the tokens of a record key that a pick reads. */
 export interface KeySlot {

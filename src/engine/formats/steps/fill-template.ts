@@ -3,6 +3,7 @@
  * Serilog's console output, strings have no quotes and objects are JSON. Strings are Latin-1, one character per byte.
  */
 
+import { orElse } from "../../../base/or-else.js";
 import { jsonTokens, pathKey, type RecordTokens, textOfToken } from "../lines/tokens.js";
 import { withoutColors } from "../model/levels.js";
 
@@ -46,10 +47,6 @@ function renderingOf(tokens: RecordTokens, name: string, format: string): unknow
 function arrayAt(tokens: RecordTokens, path: readonly string[]): readonly unknown[] {
   const text = tokens.get(pathKey(path))?.text;
   if (text?.startsWith("[") !== true) return [];
-  try {
-    return JSON.parse(Buffer.from(text, "latin1").toString());
-  } catch {
-    // The tokenizer accepts more than JSON does. The values are then shown without their format.
-    return [];
-  }
+  // The tokenizer accepts more than JSON does. The values are then shown without their format.
+  return orElse(() => JSON.parse(Buffer.from(text, "latin1").toString()), []);
 }

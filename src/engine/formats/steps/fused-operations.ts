@@ -4,8 +4,7 @@
  */
 
 import type { FieldOperation } from "../model/format.js";
-
-type Operation<Kind extends FieldOperation["kind"]> = Extract<FieldOperation, { kind: Kind }>;
+import type { Operation } from "./field-context.js";
 
 /** Up to four fields that end at the same character. The last may have a two-character delimiter. */
 export interface FusedDelimited {

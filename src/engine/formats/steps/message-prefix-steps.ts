@@ -8,14 +8,10 @@ import { layoutArguments } from "../../time/time-layouts.js";
 import { CLEAR_LEVELS, COMMON_LEVELS, DETAILS, LEVEL_NAMES } from "../model/levels.js";
 import { LEVEL_SEARCHES, type MessageDerivation } from "../model/message-derivations.js";
 import type { WordOperation } from "../model/word-operations.js";
-import { asciiCodes, type FieldContext } from "./field-context.js";
+import { asciiCodes, type FieldContext, type Take } from "./field-context.js";
 
 /** `isOptional` is the kernels' flag: 1 for operations after the required prefix, and otherwise 0. */
-export function messagePrefixStep(
-  context: FieldContext,
-  operation: WordOperation,
-  isOptional: number,
-): (rows: number) => number {
+export function messagePrefixStep(context: FieldContext, operation: WordOperation, isOptional: number): Take {
   const { batch } = context;
   const { lines } = batch;
   const { call } = batch.kernels;

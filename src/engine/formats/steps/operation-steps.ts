@@ -5,8 +5,7 @@ import type { OperationSteps, Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { ValueType } from "../../plan.js";
 import { layoutArguments } from "../../time/time-layouts.js";
-import type { FieldOperation } from "../model/format.js";
-import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
+import { asciiCodes, type FieldContext, type Operation, type Take, wordOf } from "./field-context.js";
 import {
   type AccessLine,
   type FusedDelimited,
@@ -48,7 +47,7 @@ function takeStep(
   operation: PlainOperation,
   typeOf: (field: string) => ValueType,
   isOptional: boolean,
-): (rows: number) => number {
+): Take {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const optional = isOptional ? 1 : 0;
@@ -129,10 +128,7 @@ function takeStep(
   }
 }
 
-function enterStep(
-  context: FieldContext,
-  { field, keepsEmpty = false }: Extract<FieldOperation, { kind: "enter" }>,
-): (rows: number) => number {
+function enterStep(context: FieldContext, { field, keepsEmpty = false }: Operation<"enter">): Take {
   const { lines, kernels } = context.batch;
   const { vector } = context.columnOf(field);
   return (rows) => {
@@ -142,7 +138,7 @@ function enterStep(
   };
 }
 
-function joinedStep({ batch, ignored: passed }: FieldContext): (rows: number) => number {
+function joinedStep({ batch, ignored: passed }: FieldContext): Take {
   const { kernels, lines, records, joinedTexts } = batch;
   return (rows) => {
     kernels.call.enterJoined(lines, records, joinedTexts, rows);
@@ -152,10 +148,7 @@ function joinedStep({ batch, ignored: passed }: FieldContext): (rows: number) =>
 }
 
 /** Ignores comment or header lines. They do not count as unparsed. */
-function ignoreStep(
-  context: FieldContext,
-  operation: Extract<FieldOperation, { kind: "not" | "header" }>,
-): (rows: number) => number {
+function ignoreStep(context: FieldContext, operation: Operation<"not" | "header">): Take {
   const { kernels, lines } = context.batch;
   const { call } = kernels;
   const word = operation.kind === "not" ? wordOf(operation.text) : 0n;
@@ -167,11 +160,7 @@ function ignoreStep(
   };
 }
 
-function untilStep(
-  context: FieldContext,
-  operation: Extract<FieldOperation, { kind: "until" }>,
-  isOptional: boolean,
-): (rows: number) => number {
+function untilStep(context: FieldContext, operation: Operation<"until">, isOptional: boolean): Take {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const out = context.outOf(operation.field, "string");
@@ -181,7 +170,7 @@ function untilStep(
   return (rows) => call.takeUntilText(lines, rows, word, length, mayEnd ? 1 : 0, isOptional ? 1 : 0, out);
 }
 
-function delimitedStep(context: FieldContext, { fields, first, second }: FusedDelimited): (rows: number) => number {
+function delimitedStep(context: FieldContext, { fields, first, second }: FusedDelimited): Take {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const [field = null] = fields;
@@ -196,7 +185,7 @@ function accessLineStep(
   context: FieldContext,
   { host, fields, time, request, status, bytes }: AccessLine,
   typeOf: (field: string) => ValueType,
-): (rows: number) => number {
+): Take {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const access = context.batch.storeWords([
@@ -212,10 +201,7 @@ function accessLineStep(
 }
 
 /** In a scan, the head is always fused into an `access-line`. */
-function accessHeadStep(
-  context: FieldContext,
-  { host, client, user }: Extract<FieldOperation, { kind: "access-head" }>,
-): (rows: number) => number {
+function accessHeadStep(context: FieldContext, { host, client, user }: Operation<"access-head">): Take {
   const { kernels, lines } = context.batch;
   const laterFields = [0, 0, 0, 0];
   const access = context.batch.storeWords([
@@ -233,11 +219,7 @@ function fieldColumns(context: FieldContext, fields: readonly (string | null)[])
   return [...columns, ...new Array<Address>(MAX_FUSED_FIELDS - columns.length).fill(0)];
 }
 
-function suffixedStep(
-  context: FieldContext,
-  { operation, suffix }: Suffixed,
-  isOptional: boolean,
-): (rows: number) => number {
+function suffixedStep(context: FieldContext, { operation, suffix }: Suffixed, isOptional: boolean): Take {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const word = suffix === "" ? 0n : wordOf(suffix);
@@ -251,10 +233,7 @@ function suffixedStep(
   return (rows) => call.takeQuoted(lines, rows, word, suffix.length, optional, out);
 }
 
-function directiveStep(
-  context: FieldContext,
-  { prefix, whole }: Extract<FieldOperation, { kind: "same-directive" }>,
-): (rows: number) => number {
+function directiveStep(context: FieldContext, { prefix, whole }: Operation<"same-directive">): Take {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const spans = context.batch.storeSpans([prefix, whole].map((text) => Buffer.from(text, "latin1")));

@@ -1,14 +1,13 @@
 /** Compiles the operations for fields that are quoted in only some lines to kernel calls. */
 
-import type { FieldOperation } from "../model/format.js";
-import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
+import { asciiCodes, type FieldContext, type Operation, type Take, wordOf } from "./field-context.js";
 
 /** The step returns the number of lines that failed. */
 export function optionalQuotesStep(
   context: FieldContext,
-  operation: Extract<FieldOperation, { kind: "value" | "bare-request" }>,
+  operation: Operation<"value" | "bare-request">,
   optional: number,
-): (rows: number) => number {
+): Take {
   const { lines, kernels } = context.batch;
   const { call } = kernels;
   const out = context.outOf(operation.field, "string");

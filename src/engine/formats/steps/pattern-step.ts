@@ -4,14 +4,10 @@ import type { Batch } from "../../batches/batch.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { LINE_BYTES } from "../../kernels/layout.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
-import type { FieldOperation } from "../model/format.js";
-import type { FieldContext } from "./field-context.js";
+import type { FieldContext, Operation, Take } from "./field-context.js";
 import { storeTaggedDfa } from "./tagged-dfa.js";
 
-export function patternStep(
-  context: FieldContext,
-  { pattern, groups }: Extract<FieldOperation, { kind: "pattern" }>,
-): (rows: number) => number {
+export function patternStep(context: FieldContext, { pattern, groups }: Operation<"pattern">): Take {
   const { batch } = context;
   const { automaton } = compileLinePattern(pattern);
   const neededGroups = groups.filter(({ field }) => context.needed.has(field));
@@ -23,9 +19,9 @@ export function patternStep(
 
 export function matchStep(
   context: FieldContext,
-  { pattern, usual, field }: Extract<FieldOperation, { kind: "match" }>,
+  { pattern, usual, field }: Operation<"match">,
   optional: number,
-): (rows: number) => number {
+): Take {
   const { batch } = context;
   const { call, memory } = batch.kernels;
   const table = storeTokenPattern(batch, usual ?? pattern);

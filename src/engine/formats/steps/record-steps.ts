@@ -10,7 +10,7 @@ import { recordFieldsOf } from "../model/field-dependencies.js";
 import type { RecordField, RecordOperation } from "../model/format.js";
 import { normalizedName, pathsOf } from "../model/pick.js";
 import { conversionStep } from "./conversion-step.js";
-import type { FieldContext, KeySlot, KeyWatcher } from "./field-context.js";
+import type { FieldContext, KeySlot, KeyWatcher, Take } from "./field-context.js";
 import { spellingTrie } from "./key-spellings.js";
 import { typeCheckStep } from "./type-checks.js";
 
@@ -63,11 +63,7 @@ export function recordSteps(context: FieldContext, operation: RecordOperation): 
 const unlistedKeysOf = ({ picked }: FieldContext, operation: RecordOperation): KeyWatcher | undefined =>
   picked.operation === operation ? picked.unlisted : undefined;
 
-function recordKernel(
-  context: FieldContext,
-  operation: RecordOperation,
-  fieldSlots: readonly Slot[],
-): (rows: number) => number {
+function recordKernel(context: FieldContext, operation: RecordOperation, fieldSlots: readonly Slot[]): Take {
   const { batch } = context;
   const { call } = batch.kernels;
   const { keys, spellings, ...needed } = withPickedKeys(context, operation, fieldSlots);

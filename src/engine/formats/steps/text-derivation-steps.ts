@@ -8,7 +8,7 @@ import { asciiLowerCase } from "../model/latin1.js";
 import { FIELD_SYNTAXES, type TextDerivation } from "../model/text-derivation.js";
 import { actorStep } from "./actor-step.js";
 import { conversionStep } from "./conversion-step.js";
-import type { FieldContext } from "./field-context.js";
+import type { Derived, FieldContext } from "./field-context.js";
 import { storeTokenPattern } from "./pattern-step.js";
 import { storeNeedles } from "./stored-needles.js";
 
@@ -102,7 +102,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
 const MIN_NEEDLE_BYTES = 4;
 
 /** Most texts lack the key that a pattern looks for, and a search for it is many times faster than the automaton. */
-function matchStep(context: FieldContext, { from, pattern, field }: Extract<TextDerivation, { kind: "match" }>): Step {
+function matchStep(context: FieldContext, { from, pattern, field }: Derived<"match">): Step {
   const { batch } = context;
   const { call } = batch.kernels;
   const text = context.columnOf(from).vector;
@@ -135,7 +135,7 @@ function rowsWithout(context: FieldContext, field: string): (rows: number) => Ad
 
 function embeddedStep(
   context: FieldContext,
-  { from, key, field, syntax = "pairs", unless, inAllLines = false }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, syntax = "pairs", unless, inAllLines = false }: Derived<"embedded">,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;

@@ -3,16 +3,12 @@
 import {
   CLIENT_WITHOUT_PORT,
   COMMON_FIELDS,
-  type FieldOperation,
   type FieldSpec,
   type Format,
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
-
-const SPACES: FieldOperation = { kind: "spaces" };
-const text = (literal: string): FieldOperation => ({ kind: "literal", text: literal });
-const until = (delimiter: string, field: string | null): FieldOperation => ({ kind: "until", delimiter, field });
+import { SPACES, text, until } from "./message-log.js";
 
 export const UWSGI: Format = {
   name: "uwsgi",

@@ -4,17 +4,15 @@
 
 import {
   type Conversion,
-  type Derivation,
   type FieldOperation,
   type Format,
   fieldsNamed,
   type RecordField,
 } from "../../model/format.js";
 import { ABSOLUTE_REQUEST_PARTS, REQUEST_PARTS } from "./access-log.js";
+import { CLIENT_PARTS, converted, integer, MILLISECONDS, word } from "./request-log.js";
 
 const skipped: FieldOperation = { kind: "until", delimiter: " ", field: null };
-const word = (field: string): FieldOperation => ({ kind: "until", delimiter: " ", field });
-const number = (field: string): FieldOperation => ({ kind: "integer", delimiter: " ", mayEnd: false, field });
 const space: FieldOperation = { kind: "literal", text: " " };
 /** Quoted, unless it is `-`. */
 const value = (field: string | null): FieldOperation => ({ kind: "value", delimiter: " ", field });
@@ -28,25 +26,17 @@ const BALANCED: readonly FieldOperation[] = [
   word("client"),
   word("target"),
   ...PHASES.map((phase) => word(`${phase} phase`)),
-  number("answer"),
+  integer("answer"),
   word("target answer"),
-  number("received_bytes"),
-  number("bytes"),
+  integer("received_bytes"),
+  integer("bytes"),
 ];
 
-const seconds = (from: string, field: string): Derivation => ({
-  kind: "convert",
-  from,
-  field,
-  conversion: { type: "f64" },
-});
-
 const BALANCED_PARTS: Format["derivations"] = [
-  { kind: "split-last", from: "client", delimiter: ":", before: "client address", after: "port", whole: "before" },
-  { kind: "address", from: "client address", field: "remote_addr" },
+  ...CLIENT_PARTS,
   { kind: "positive", from: "answer", field: "status" },
   { kind: "convert", from: "target answer", field: "target_status_code", conversion: { type: "i64" } },
-  ...PHASES.map((phase) => seconds(`${phase} phase`, `${phase} seconds`)),
+  ...PHASES.map((phase) => converted(`${phase} phase`, `${phase} seconds`, { type: "f64" })),
   {
     kind: "duration",
     from: "request seconds",
@@ -99,8 +89,6 @@ export const AWS_ALB: Format = {
   ),
 };
 
-const MILLISECONDS = { type: "f64", divisor: 1000 } as const;
-
 export const AWS_NLB: Format = {
   name: "awsnlb",
   description: "AWS Network Load Balancer (TLS connections)",
@@ -112,16 +100,15 @@ export const AWS_NLB: Format = {
     { kind: "time", layout: "iso", field: "time" },
     space,
     ...[skipped, skipped, word("client"), word("target"), word("milliseconds"), skipped],
-    number("received_bytes"),
-    number("bytes"),
+    integer("received_bytes"),
+    integer("bytes"),
   ],
   optional: [
     ...[word("tls_alert"), skipped, skipped, word("tls_cipher"), word("tls_protocol"), skipped],
     { kind: "until", delimiter: " ", mayEnd: true, field: "host" },
   ],
   derivations: [
-    { kind: "split-last", from: "client", delimiter: ":", before: "client address", after: "port", whole: "before" },
-    { kind: "address", from: "client address", field: "remote_addr" },
+    ...CLIENT_PARTS,
     { kind: "convert", from: "milliseconds", field: "request_time", conversion: MILLISECONDS },
   ],
   fields: fieldsNamed(
@@ -147,9 +134,9 @@ export const AWS_S3: Format = {
     word("operation"),
     word("key"),
     value("request"),
-    number("status"),
+    integer("status"),
     word("error_code"),
-    number("bytes"),
+    integer("bytes"),
   ],
   optional: [
     word("size"),

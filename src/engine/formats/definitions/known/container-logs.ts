@@ -4,10 +4,10 @@ import { type FieldOperation, fieldNamed } from "../../model/format.js";
 import { levelPattern } from "../../model/levels.js";
 import type { Wrapper } from "../../model/wrapper.js";
 import { enterRest } from "../wrappers.js";
+import { until } from "./message-log.js";
 
 const TIME: FieldOperation = { kind: "time", layout: "iso", field: "container_time" };
 const SPACE: FieldOperation = { kind: "literal", text: " " };
-const until = (delimiter: string, field: string | null): FieldOperation => ({ kind: "until", delimiter, field });
 
 const INSIDE = enterRest("container_line");
 

@@ -2,9 +2,8 @@
 
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../../model/format.js";
 import { REQUEST_PARTS } from "./access-log.js";
+import { converted, integer, MILLISECONDS, word } from "./request-log.js";
 
-const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
-const number = (field: string): FieldOperation => ({ kind: "integer", delimiter: " ", mayEnd: false, field });
 const quoted = (field: string | null, mayEnd = false): FieldOperation => ({
   kind: "value",
   delimiter: " ",
@@ -18,11 +17,11 @@ const THROUGH_STATUS: readonly FieldOperation[] = [
   { kind: "literal", text: "] " },
   { kind: "quoted", field: "request" },
   { kind: "literal", text: " " },
-  number("answer"),
+  integer("answer"),
   word("response_flags"),
 ];
 
-const THROUGH_BYTES: readonly FieldOperation[] = [number("received_bytes"), number("bytes")];
+const THROUGH_BYTES: readonly FieldOperation[] = [integer("received_bytes"), integer("bytes")];
 
 const AFTER_BYTES: readonly FieldOperation[] = [
   word("milliseconds"),
@@ -33,18 +32,11 @@ const AFTER_BYTES: readonly FieldOperation[] = [
   quoted("host"),
 ];
 
-const seconds = (from: string, field: string): Derivation => ({
-  kind: "convert",
-  from,
-  field,
-  conversion: { type: "f64", divisor: 1000 },
-});
-
 const DERIVATIONS: readonly Derivation[] = [
   { kind: "positive", from: "answer", field: "status" },
   { kind: "address", from: "forwarded_for", field: "remote_addr" },
-  seconds("milliseconds", "request_time"),
-  seconds("upstream_milliseconds", "upstream_time"),
+  converted("milliseconds", "request_time", MILLISECONDS),
+  converted("upstream_milliseconds", "upstream_time", MILLISECONDS),
   ...REQUEST_PARTS,
 ];
 

@@ -1,8 +1,7 @@
 /** Transfer logs of ProFTPD, vsftpd, wu-ftpd and Pure-FTPd. */
 
-import { CLIENT_WITHOUT_PORT, type FieldOperation, type Format, fieldsNamed } from "../../model/format.js";
-
-const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
+import { CLIENT_WITHOUT_PORT, type Format, fieldsNamed } from "../../model/format.js";
+import { integer, word } from "./request-log.js";
 
 /** See xferlog(5). Spaces in file names are logged as `_`. */
 export const XFERLOG: Format = {
@@ -14,7 +13,7 @@ export const XFERLOG: Format = {
     { kind: "literal", text: " " },
     word("seconds"),
     word("remote_addr"),
-    { kind: "integer", delimiter: " ", mayEnd: false, field: "bytes" },
+    integer("bytes"),
     word("path"),
   ],
   optional: [

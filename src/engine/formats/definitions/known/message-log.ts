@@ -46,6 +46,12 @@ export const keepLabel = (from: string, pattern: string, separator: string): rea
 ];
 export const LABEL_PARTS = ["label", "labeled", WHOLE_MESSAGE];
 
+/** Derives `level` from the value `letter`, which is the initial of a usual level or one of `levels`. */
+export function levelByLetter(...levels: readonly string[]): Pick<MessageLog, "derivations" | "parts"> {
+  const names = Object.fromEntries(["FATAL", "ERROR", "WARNING", "INFO", ...levels].map((name) => [name[0], name]));
+  return { derivations: [{ kind: "named", from: "letter", field: "level", names }], parts: ["letter"] };
+}
+
 /** Gives a log without levels the column that it has as `plain`. */
 export const NULL_LEVEL: Derivation = { kind: "pick", as: "text", sources: [], field: "level" };
 

@@ -1,19 +1,14 @@
 /** nginx access logs that extend the combined format. */
 
+import { lazy } from "../../../../base/lazy.js";
 import type { Detector } from "../../model/detector.js";
-import { type Derivation, type FieldOperation, type Format, fieldNamed } from "../../model/format.js";
+import { type FieldOperation, type Format, fieldNamed } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
 import { templateFormat } from "../templates/template.js";
 import { COMBINED } from "./access-log.js";
+import { converted, word } from "./request-log.js";
 
-const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
 const space: FieldOperation = { kind: "literal", text: " " };
-const number = (from: string, field: string): Derivation => ({
-  kind: "convert",
-  from,
-  field,
-  conversion: { type: field === "received_bytes" ? "i64" : "f64" },
-});
 
 const CLIENT = '192.0.2.7 - - [02/Mar/2026:10:15:30 +0000] "GET /a?b HTTP/1.1" 200 80 "-" "curl/8.5.0"';
 
@@ -45,8 +40,8 @@ const NGINX_INGRESS: Format = {
   ],
   derivations: [
     ...COMBINED.derivations,
-    number("length", "received_bytes"),
-    number("seconds", "request_time"),
+    converted("length", "received_bytes", { type: "i64" }),
+    converted("seconds", "request_time", { type: "f64" }),
     { kind: "total", from: "upstream seconds", type: "f64", field: "upstream_time" },
   ],
   fields: [
@@ -68,11 +63,7 @@ function lazyTemplate(
   template: string,
   traits: Pick<Format, "name" | "description" | "sample" | "rejections">,
 ): Format {
-  let compiled: Format | undefined;
-  const program = (): Format => {
-    compiled ??= templateFormat(template);
-    return compiled;
-  };
+  const program = lazy(() => templateFormat(template));
   return {
     ...traits,
     takesPairs: true,

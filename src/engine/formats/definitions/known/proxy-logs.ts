@@ -13,19 +13,10 @@ import {
 } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
 import { ABSOLUTE_REQUEST_PARTS } from "./access-log.js";
+import { CLIENT_PARTS, converted, integer, MILLISECONDS, word } from "./request-log.js";
 
-const MILLISECONDS = { type: "f64", divisor: 1000 } as const;
-
-const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
 const part = (field: string | null): FieldOperation => ({ kind: "until", delimiter: "/", field });
-const number = (field: string, mayEnd = false): FieldOperation => ({ kind: "integer", delimiter: " ", mayEnd, field });
 
-const seconds = (from: string, field: string): Derivation => ({
-  kind: "convert",
-  from,
-  field,
-  conversion: MILLISECONDS,
-});
 /** A status below 1 means that there was no response. */
 const STATUS: Derivation = { kind: "positive", from: "answer", field: "status" };
 
@@ -40,8 +31,8 @@ export const SQUID: Format = {
     word("milliseconds"),
     word("remote_addr"),
     part("cache_status"),
-    number("answer"),
-    number("bytes", true),
+    integer("answer"),
+    { kind: "integer", delimiter: " ", mayEnd: true, field: "bytes" },
   ],
   optional: [
     word("method"),
@@ -53,7 +44,7 @@ export const SQUID: Format = {
   ],
   derivations: [
     CLIENT_WITHOUT_PORT,
-    seconds("milliseconds", "request_time"),
+    converted("milliseconds", "request_time", MILLISECONDS),
     STATUS,
     { kind: "url", from: "url", path: "path", query: "query" },
   ],
@@ -79,11 +70,6 @@ const SERVED: readonly FieldOperation[] = [
   word("server"),
 ];
 
-const SERVED_CLIENT: readonly Derivation[] = [
-  { kind: "split-last", from: "client", delimiter: ":", before: "client address", after: "port", whole: "before" },
-  { kind: "address", from: "client address", field: "remote_addr" },
-];
-
 export const HAPROXY: Format = {
   name: "haproxy",
   description: "HAProxy's HTTP log with a syslog header",
@@ -100,7 +86,7 @@ export const HAPROXY: Format = {
     word("milliseconds"),
     word("answer text"),
     LOWER_BOUND_SIGN,
-    number("bytes"),
+    integer("bytes"),
   ],
   optional: [
     word(null),
@@ -117,9 +103,9 @@ export const HAPROXY: Format = {
   derivations: [
     { kind: "convert", from: "answer text", field: "answer", conversion: { type: "i64" }, isRequired: true },
     STATUS,
-    ...SERVED_CLIENT,
-    seconds("milliseconds", "request_time"),
-    seconds("upstream_milliseconds", "upstream_seconds"),
+    ...CLIENT_PARTS,
+    converted("milliseconds", "request_time", MILLISECONDS),
+    converted("upstream_milliseconds", "upstream_seconds", MILLISECONDS),
     { kind: "duration", from: "upstream_seconds", others: [], field: "upstream_time" },
     // HTTP/2 requests are logged with their scheme and host.
     ...ABSOLUTE_REQUEST_PARTS,
@@ -143,14 +129,14 @@ export const HAPROXY_TCP: Format = {
     LOWER_BOUND_SIGN,
     word("milliseconds"),
     LOWER_BOUND_SIGN,
-    number("bytes"),
+    integer("bytes"),
   ],
   optional: [word("termination"), word(null), { kind: "until", delimiter: " ", mayEnd: true, field: null }],
   derivations: [
     // The HTTP log has more timers here, so this conversion fails for it.
     { kind: "convert", from: "milliseconds", field: "request_time", conversion: MILLISECONDS, isRequired: true },
-    ...SERVED_CLIENT,
-    seconds("connect_milliseconds", "connect_seconds"),
+    ...CLIENT_PARTS,
+    converted("connect_milliseconds", "connect_seconds", MILLISECONDS),
     { kind: "duration", from: "connect_seconds", others: [], field: "upstream_time" },
   ],
   fields: fieldsNamed(

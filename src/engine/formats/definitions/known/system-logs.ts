@@ -11,6 +11,7 @@ import {
   keepLabel,
   LABEL_PARTS,
   LEVEL,
+  levelByLetter,
   MERIDIEM,
   MESSAGE,
   messageLog,
@@ -83,15 +84,7 @@ const DATABASES: readonly Format[] = [
     description: "MongoDB up to 4.2; later versions write JSON",
     sample: "2026-03-02T10:15:30.123+0000 I NETWORK  [conn17] end connection 192.0.2.7:50022",
     required: [TIME, text(" "), word(" ", "letter"), SPACES, word(" ", "component"), SPACES, bracketed("thread")],
-    derivations: [
-      {
-        kind: "named",
-        from: "letter",
-        field: "level",
-        names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO", D: "DEBUG" },
-      },
-    ],
-    parts: ["letter"],
+    ...levelByLetter("DEBUG"),
     rejections: { letter: /^(?![FEWID][1-5]?$)/, component: new RegExp(`^${levelPattern("trace", "fatal")}$`) },
   }),
   messageLog({
@@ -156,10 +149,7 @@ const SYSTEMS: readonly Format[] = [
     sample: "E20260302 10:15:30.123456  4711 server.cc:42] cannot open the socket",
     startShapes: ["^dddddddd dd:dd:"],
     required: [word("12", "letter"), strptime("%Y%m%d %T"), SPACES, word(" ", "thread"), SPACES, until("] ", "source")],
-    derivations: [
-      { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
-    ],
-    parts: ["letter"],
+    ...levelByLetter(),
     rejections: { letter: /^(?![FEWI]$)/ },
   }),
   messageLog({
@@ -176,10 +166,7 @@ const SYSTEMS: readonly Format[] = [
       word(" ", "source"),
       SPACES,
     ],
-    derivations: [
-      { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
-    ],
-    parts: ["letter"],
+    ...levelByLetter(),
     rejections: { letter: /^(?![FEWI]$)/, thread: /\D/ },
   }),
   messageLog({

@@ -11,7 +11,7 @@ import { FormatError } from "../../model/format-error.js";
 import { latin1Of } from "../../model/latin1.js";
 import { printBase } from "../../model/spec-syntax.js";
 import type { Traits } from "../../model/traits.js";
-import { MESSAGE, messageLog, SPACES, skip, strptime, text, until, word } from "./message-log.js";
+import { levelByLetter, MESSAGE, messageLog, SPACES, skip, strptime, text, until, word } from "./message-log.js";
 import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
 import { hasIndentedLines, oldSyslog, withIndentedLines } from "./syslog.js";
 
@@ -86,10 +86,7 @@ const KLOG: YearlessLog = {
         ...[word(" ", "thread"), text(" "), until("]", "source")],
       ],
       optional: [skip(" "), MESSAGE],
-      derivations: [
-        { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
-      ],
-      parts: ["letter"],
+      ...levelByLetter(),
       rejections: { letter: /^(?![FEWI]$)/, thread: /\D/ },
     }),
 };
@@ -107,15 +104,7 @@ const LOGCAT: YearlessLog = {
         ...[text(" "), word(" ", "letter"), text(" "), word(" :", "logger"), SPACES, text(":")],
       ],
       optional: [skip(" "), MESSAGE],
-      derivations: [
-        {
-          kind: "named",
-          from: "letter",
-          field: "level",
-          names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO", D: "DEBUG", V: "VERBOSE" },
-        },
-      ],
-      parts: ["letter"],
+      ...levelByLetter("DEBUG", "VERBOSE"),
       rejections: { letter: /^(?![FEWIDVS]$)/, pid: /\D/ },
     }),
 };

@@ -12,6 +12,7 @@ import {
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
+import { requestParts } from "../known/request-log.js";
 import { parseApacheTemplate } from "./apache-template.js";
 import { withoutDirective } from "./log-directive.js";
 import { parseNginxTemplate } from "./nginx-template.js";
@@ -103,23 +104,20 @@ class ProgramBuilder {
     const isLabeled = /\w="?$/.test(this.#template.slice(0, variable.at)) && !/^field\d/.test(variable.field ?? "");
     if (isLabeled && token !== null && variable.time === undefined) this.#positional.set(`field${index + 1}`, token);
     const afterPath = AFTER_PATH[this.#variables[index + 1]?.field ?? ""];
+    const isQuoted = variable.time === undefined && before.endsWith('"') && after.startsWith('"');
+    this.#addLiteral(isQuoted ? before.slice(0, -1) : before);
     if (variable.time !== undefined) {
-      this.#addLiteral(before);
       this.#operations.push({ kind: "time", layout: variable.time, field: token ?? "another time" });
-    } else if (before.endsWith('"') && after.startsWith('"')) {
-      this.#addLiteral(before.slice(0, -1));
+    } else if (isQuoted) {
       this.#operations.push({ kind: "quoted", field: token });
       this.#texts[index + 1] = after.slice(1);
     } else if (variable.field === "request" && after !== "") {
-      this.#addLiteral(before);
       const delimiter = this.#delimiterOf(index).slice(0, MAX_BYTES);
       this.#operations.push({ kind: "bare-request", delimiter, mayEnd: isLast, field: token });
       this.#texts[index + 1] = after.slice(delimiter.length);
     } else if (variable.isDecoded === true && after === " " && afterPath !== undefined) {
-      this.#addLiteral(before);
       this.#operations.push({ kind: "match", pattern: `(.*?) ${afterPath}`, field: token });
     } else if (variable.isList === true && /^(?: |$)/.test(after)) {
-      this.#addLiteral(before);
       const mayBeEmpty: FieldOperation = { kind: "match", pattern: "((?:, | : |[^ ])*)", field: token };
       this.#operations.push(this.#isJson ? mayBeEmpty : { kind: "list", field: token });
     } else if (
@@ -129,20 +127,16 @@ class ProgramBuilder {
       this.#delimiterOf(index) === " "
     ) {
       // Behind a proxy, the client's place often has the list of X-Forwarded-For.
-      this.#addLiteral(before);
       this.#operations.push({ kind: "list", field: token }, { kind: "literal", text: " " });
       this.#texts[index + 1] = after.slice(1);
     } else if (variable.field === "user_agent" && this.#agentPattern(index) !== "") {
-      this.#addLiteral(before);
       const pattern = this.#agentPattern(index);
       this.#operations.push({ kind: "match", pattern, field: token }, { kind: "literal", text: " " });
       this.#texts[index + 1] = after.slice(1);
     } else if (after === "") {
-      this.#addLiteral(before);
       const delimiter = variable.conversion === undefined ? NOWHERE : " ";
       this.#operations.push({ kind: "until", delimiter, mayEnd: true, field: token });
     } else {
-      this.#addLiteral(before);
       const delimiter = this.#delimiterOf(index).slice(0, MAX_BYTES);
       this.#operations.push({ kind: "until", delimiter, mayEnd: isLast || index === lastRequired, field: token });
       this.#texts[index + 1] = after.slice(delimiter.length);
@@ -220,19 +214,8 @@ class ProgramBuilder {
 
   /** Derives the parts of the request and URL that are not logged separately. */
   #addRequestParts(): void {
-    const partOf = (name: string): string => {
-      if (this.#names.includes(name)) return `${name} within`;
-      this.#names.push(name);
-      return name;
-    };
     const request = this.#names.indexOf("request");
-    if (request >= 0) {
-      this.#names.splice(request, 1);
-      const [method, url, protocol] = [partOf("method"), partOf("url"), partOf("protocol")];
-      this.#derivations.push({ kind: "request", from: "request", method, url, protocol });
-    }
-    if (this.#names.includes("url")) {
-      this.#derivations.push({ kind: "url", from: "url", path: partOf("path"), query: partOf("query") });
-    }
+    if (request >= 0) this.#names.splice(request, 1);
+    this.#derivations.push(...requestParts(this.#names, request >= 0, (name) => this.#names.push(name)));
   }
 }
