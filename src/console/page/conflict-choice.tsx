@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import type { Conflict, Side } from "../../base/three-way-merge.js";
+import { Button } from "./controls.js";
 import { visible } from "./format.js";
-import { Button } from "./parts.js";
 
 interface ConflictProps {
   readonly conflicts: readonly Conflict[];
@@ -29,12 +29,8 @@ export const ConflictChoice = ({ conflicts, changedBy, onChoose }: ConflictProps
       </div>
     ))}
     <p class="conflict-buttons">
-      <Button kind="" onClick={() => onChoose("mine")}>
-        Keep mine
-      </Button>
-      <Button kind="" onClick={() => onChoose("theirs")}>
-        Keep theirs
-      </Button>
+      <Button onClick={() => onChoose("mine")}>Keep mine</Button>
+      <Button onClick={() => onChoose("theirs")}>Keep theirs</Button>
     </p>
   </div>
 );

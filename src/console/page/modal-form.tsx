@@ -5,6 +5,7 @@ import { useEffect, useId, useRef, useState } from "preact/hooks";
 import type { Conflict, Side } from "../../base/three-way-merge.js";
 import { messageOf } from "./api.js";
 import { ConflictChoice } from "./conflict-choice.js";
+import { QuietButton } from "./controls.js";
 import { inFormWords, type Labels } from "./form-words.js";
 import { visible } from "./format.js";
 import { Problem } from "./parts.js";
@@ -96,9 +97,7 @@ export function ModalForm({
         <Problem text={problem} />
         {conflicts && <ConflictChoice {...conflicts} onChoose={(side) => void submit(side)} />}
         <footer>
-          <button type="button" class="btn quiet" onClick={() => dialog.current?.close()}>
-            {action === undefined ? "Close" : "Cancel"}
-          </button>
+          <QuietButton onClick={() => dialog.current?.close()}>{action === undefined ? "Close" : "Cancel"}</QuietButton>
           {buttons}
           {action !== undefined && (
             <button type="submit" class="btn primary">

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import type { NoteLines } from "../../job/note.js";
+import { QuietButton } from "./controls.js";
 import { bytes, duration, percent } from "./format.js";
 import { params, setParams } from "./location.js";
 import { flagsOf } from "./selection-links.js";
@@ -77,22 +78,10 @@ export function WrappingGrid(
   );
 }
 
-interface ButtonProps extends Children {
-  readonly kind?: "primary" | "quiet" | "";
-  readonly isExpanded?: boolean;
-  onClick(): void;
-}
-
-export const Button = ({ kind = "quiet", isExpanded, onClick, children }: ButtonProps): JSX.Element => (
-  <button type="button" class={`btn ${kind}`} aria-expanded={isExpanded} onClick={onClick}>
-    {children}
-  </button>
-);
-
 export const CommandBox = ({ command }: { readonly command: string }): JSX.Element => (
   <div class="command-box">
     <code>{command}</code>
-    <Button onClick={() => copy(command, "Command")}>Copy</Button>
+    <QuietButton onClick={() => copy(command, "Command")}>Copy</QuietButton>
   </div>
 );
 

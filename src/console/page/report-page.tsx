@@ -5,9 +5,10 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { ReportMessage } from "../../base/report-message.js";
 import type { ReportEvent } from "../../service/operations/report.js";
 import { messageOf, stream } from "./api.js";
+import { QuietButton } from "./controls.js";
+import { useWindowEvent } from "./effects.js";
 import { params, setParams } from "./location.js";
 import {
-  Button,
   Caveats,
   Problem,
   ProgressText,
@@ -49,7 +50,7 @@ export function ReportPage(): JSX.Element {
         <h1 class="grow">Report</h1>
         <SelectionControls />
         {events.report !== undefined && <SaveButton selected={selected} shown={events.report} />}
-        <Button onClick={() => copy(command(), "Command")}>Copy command</Button>
+        <QuietButton onClick={() => copy(command(), "Command")}>Copy command</QuietButton>
       </div>
       <Problem text={error} />
       <Caveats {...events.caveats} />
@@ -93,21 +94,18 @@ function SaveButton(props: SaveProps): JSX.Element {
       .catch((error: unknown) => toast(messageOf(error)))
       .finally(() => setSaving(false));
   };
-  return <Button onClick={start}>{isSaving ? "Saving…" : "Save"}</Button>;
+  return <QuietButton onClick={start}>{isSaving ? "Saving…" : "Save"}</QuietButton>;
 }
 
 function Frame({ html, onLines }: { readonly html: string; onLines(sql: string): void }): JSX.Element {
   const element = useRef<HTMLIFrameElement>(null);
   const [filters] = useState(params.peek().get("filters") ?? "");
-  useEffect(() => {
-    const onMessage = ({ source, data }: MessageEvent<ReportMessage>): void => {
-      if (source !== element.current?.contentWindow) return;
-      if (data.kind === "lines") onLines(String(data.sql));
-      else setParams({ filters: String(data.filters) }, { replace: true });
-    };
-    addEventListener("message", onMessage);
-    return () => removeEventListener("message", onMessage);
-  }, [onLines]);
+  const onMessage = ({ source, data }: MessageEvent<ReportMessage>): void => {
+    if (source !== element.current?.contentWindow) return;
+    if (data.kind === "lines") onLines(String(data.sql));
+    else setParams({ filters: String(data.filters) }, { replace: true });
+  };
+  useWindowEvent("message", onMessage, [onLines]);
   const send = ({ currentTarget: frame }: TargetedEvent<HTMLIFrameElement>): void => {
     // The console has its own logo, and follows the system's theme.
     const embedded = html.replace("<html", "<html data-embedded");

@@ -7,6 +7,8 @@ import { isPaging, rules, watchRules } from "./alerts/rules.js";
 import { token } from "./api.js";
 import { refusedRequests } from "./back-off.js";
 import { health } from "./cluster/health.js";
+import { Icon } from "./controls.js";
+import { useAbortable } from "./effects.js";
 import { visible } from "./format.js";
 import { href, pageName, params } from "./location.js";
 import { Logo } from "./logo.js";
@@ -35,11 +37,7 @@ function linkTo(page: Page): string {
 
 export function Shell(): JSX.Element {
   const [hasTried, setTried] = useState(false);
-  useEffect(() => {
-    const controller = new AbortController();
-    if (token.value !== null) watchStatus(controller.signal);
-    return () => controller.abort();
-  }, [token.value]);
+  useAbortable((abort) => token.value !== null && watchStatus(abort), [token.value]);
   if (isFinishing.value) return <main />;
   if (token.value === null) return <SignIn isRefused={hasTried} onSubmit={() => setTried(true)} />;
   return <Frame />;
@@ -53,12 +51,8 @@ function Frame(): JSX.Element {
   useEffect(() => {
     document.title = `${title} - logmr`;
   }, [title]);
-  useEffect(() => {
-    const controller = new AbortController();
-    if (!status.value.isLocal) watchRules(controller.signal);
-    watchSaved(controller.signal);
-    return () => controller.abort();
-  }, [status.value.isLocal]);
+  useAbortable((abort) => status.value.isLocal || watchRules(abort), [status.value.isLocal]);
+  useAbortable(watchSaved, [status.value.isLocal]);
   return (
     <div class="console">
       <Rail pages={pages} current={page} />
@@ -98,9 +92,7 @@ function Rail({
         {pages.map((page) => (
           <li key={page.title}>
             <a href={page === current ? href(nameOf(page)) : linkTo(page)} aria-current={page === current && "page"}>
-              <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
-                <path d={page.icon} />
-              </svg>
+              <Icon path={page.icon} size={16} />
               {page.title}
               {(badges[page.title] ?? 0) > 0 && <span class="rail-badge">{badges[page.title]}</span>}
             </a>
@@ -139,9 +131,7 @@ function SavedLinks(): JSX.Element | null {
       <p>Saved</p>
       {links.slice(0, MAX_SAVED_LINKS).map(({ name, title, link, icon }) => (
         <a key={icon + name} href={link}>
-          <svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true">
-            <path d={icon} />
-          </svg>
+          <Icon path={icon} />
           <span class="clip">{visible(title ?? name)}</span>
         </a>
       ))}

@@ -5,6 +5,7 @@ import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { SignInMethods } from "../sign-in/model.js";
 import { endReason, messageOf, post, setToken, token } from "./api.js";
+import { PrimaryButton } from "./controls.js";
 import { clearDrafts } from "./drafts.js";
 import { Logo } from "./logo.js";
 import { clearHistory } from "./query/history.js";
@@ -87,9 +88,7 @@ export function SignIn(props: { readonly isRefused: boolean; onSubmit(): void })
                 You are not signed in: {reason}
               </p>
             )}
-            <button type="button" class="btn primary" onClick={startSignIn}>
-              Continue with {methods.provider || "single sign-on"}
-            </button>
+            <PrimaryButton onClick={startSignIn}>Continue with {methods.provider || "single sign-on"}</PrimaryButton>
             {methods.hasToken && (
               <details open={props.isRefused}>
                 <summary>Use a token instead</summary>

@@ -1,11 +1,11 @@
 /** The time picker of all pages. The URL holds the range as `since` and `until`, and the zone as `tz`. */
 
 import { signal } from "@preact/signals";
-import type { JSX, TargetedEvent, TargetedSubmitEvent } from "preact";
+import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Interval } from "../explore/model.js";
 import { params, setParams } from "./location.js";
-import { closePopover, Popover } from "./popover.js";
+import { closePopover, MenuItem, Popover } from "./popover.js";
 import { zonelessBound } from "./switch-zone.js";
 import { dayOf, isLocalTime, isLong, isoOf, spanOf, stampOf, zoneName, zoneOption } from "./times.js";
 
@@ -102,15 +102,12 @@ export function TimeRange({ fallback, range, isIgnored, onChange }: TimeRangePro
     lastRange.value = isChosen ? { since, until } : undefined;
   }, [isChosen, since, until]);
   const interval = range ?? { sinceMs: instantOf(since), untilMs: instantOf(until) };
-  const choose = ({ currentTarget }: TargetedEvent<HTMLElement>, from: string, to?: string): void => {
-    closePopover(currentTarget);
-    if (onChange === undefined) setParams({ since: from, until: to });
-    else onChange(from, to);
-  };
+  const choose = onChange ?? ((from: string, to?: string): void => setParams({ since: from, until: to }));
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const [from = "", to] = [...new FormData(event.currentTarget).values()].map((text) => pinned(String(text).trim()));
-    choose(event, from, to || undefined);
+    closePopover(event.currentTarget);
+    choose(from, to || undefined);
   };
   const field = (name: string, ms: number): JSX.Element => {
     const text = Number.isNaN(ms) ? "" : stampOf(ms).slice(0, 19);
@@ -132,14 +129,9 @@ export function TimeRange({ fallback, range, isIgnored, onChange }: TimeRangePro
   return (
     <Popover class="btn menu time-range" alignsEnd label={<span class="clip">{label}</span>}>
       {[...RANGES].map(([value, name]) => (
-        <button
-          type="button"
-          key={value}
-          aria-pressed={value === since && until === undefined}
-          onClick={(event) => choose(event, value)}
-        >
+        <MenuItem key={value} aria-pressed={value === since && until === undefined} onClick={() => choose(value)}>
           {name}
-        </button>
+        </MenuItem>
       ))}
       <form onSubmit={submit}>
         {field("From", interval.sinceMs)}

@@ -5,9 +5,10 @@ import { describeRule } from "../../../analysis/rules/describe-rule.js";
 import { failureText } from "../../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { Sparkline } from "../charts/sparkline.js";
+import { Button, PrimaryButton } from "../controls.js";
 import { count, counted, listed, visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
-import { Button, Grid, Head, Problem, Verdict } from "../parts.js";
+import { Grid, Head, Problem, Verdict } from "../parts.js";
 import { TimeRange } from "../time-range.js";
 import { clock } from "../times.js";
 import { AlertDialogs } from "./alert-dialogs.js";
@@ -60,9 +61,7 @@ export function AlertsPage(): JSX.Element {
             <a href={href("explore")}>Explore</a>, or from a chart.
           </p>
           <p>
-            <Button kind="primary" onClick={() => setParams({ new: "1" })}>
-              New alert
-            </Button>
+            <PrimaryButton onClick={() => setParams({ new: "1" })}>New alert</PrimaryButton>
           </p>
         </div>
       )}
@@ -157,9 +156,7 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
               Silence
             </Button>
           ) : (
-            <Button kind="" onClick={() => endSilence(name)}>
-              End
-            </Button>
+            <Button onClick={() => endSilence(name)}>End</Button>
           )}
         </td>
       </tr>

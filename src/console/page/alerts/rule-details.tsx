@@ -6,9 +6,10 @@ import { HOUR_MS } from "../../../base/time-units.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
 import type { BacktestEvent } from "../../routes/alerts.js";
+import { Button, LinkButton, QuietButton } from "../controls.js";
 import { count, counted } from "../format.js";
 import { href, setParams } from "../location.js";
-import { Button, Dot } from "../parts.js";
+import { Dot } from "../parts.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
 import { useEvents } from "../use-stream.js";
@@ -98,9 +99,9 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
           ))}
         {!showsAll && history.length > MAX_SHOWN && (
           <p>
-            <button type="button" class="link" onClick={() => setShowsAll(true)}>
+            <LinkButton onClick={() => setShowsAll(true)}>
               Show {counted(history.length - MAX_SHOWN, "older event")}
-            </button>
+            </LinkButton>
           </p>
         )}
         <p class="alert-event">
@@ -120,10 +121,8 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
               Show the lines
             </a>
           )}
-          <Button kind="" onClick={() => setParams({ edit: name })}>
-            Edit
-          </Button>
-          <Button onClick={() => setParams({ delete: name })}>Delete</Button>
+          <Button onClick={() => setParams({ edit: name })}>Edit</Button>
+          <QuietButton onClick={() => setParams({ delete: name })}>Delete</QuietButton>
         </p>
       </div>
     </div>

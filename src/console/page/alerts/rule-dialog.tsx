@@ -5,12 +5,12 @@ import { useEffect, useState } from "preact/hooks";
 import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
+import { Button } from "../controls.js";
 import { useDraft } from "../drafts.js";
 import { inFormWords, RULE_LABELS } from "../form-words.js";
 import { counted, numberOf, visible } from "../format.js";
 import { ModalForm } from "../modal-form.js";
 import { nameFor } from "../names.js";
-import { Button } from "../parts.js";
 import { commandLine, status } from "../status.js";
 import { clockOf, dayOf, isoOf } from "../times.js";
 import { copy } from "../toast.js";
@@ -119,9 +119,7 @@ export function RuleDialog({ files = [], ...props }: RuleDialogProps): JSX.Eleme
       labels={RULE_LABELS}
       buttons={
         <>
-          <Button kind="" onClick={() => setShowsYaml(!showsYaml)}>
-            Show {showsYaml ? "replay" : "YAML"}
-          </Button>
+          <Button onClick={() => setShowsYaml(!showsYaml)}>Show {showsYaml ? "replay" : "YAML"}</Button>
           <Button kind={isLocal ? "primary" : ""} onClick={() => copy(rules, "YAML")}>
             Copy YAML
           </Button>

@@ -2,6 +2,7 @@
 
 import type { JSX, TargetedEvent } from "preact";
 import type { ListedReceiver } from "../../../generated/logmr/v1/alerts.js";
+import { Checkbox, Select } from "../controls.js";
 import { status } from "../status.js";
 import { usePolled } from "../use-polled.js";
 import { type Draft, TESTS } from "./draft.js";
@@ -13,30 +14,21 @@ interface FieldsProps {
   onChange(changes: Partial<Draft>): void;
 }
 
-type TextKey = "name" | "text" | "test" | "limit" | "window" | "every" | "for" | "keepFiringFor" | "description";
+type TextKey = "name" | "text" | "limit" | "window" | "every" | "for" | "keepFiringFor" | "description";
 
 const bind = ({ draft, onChange }: FieldsProps, key: TextKey) => ({
   class: "field",
   value: draft[key],
-  onInput: ({ currentTarget }: TargetedEvent<HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement>) =>
+  onInput: ({ currentTarget }: TargetedEvent<HTMLInputElement | HTMLTextAreaElement>) =>
     onChange({ [key]: currentTarget.value }),
 });
 
 function Duration(
   props: FieldsProps & { readonly of: TextKey; readonly label: string; readonly usual: readonly string[] },
 ): JSX.Element {
-  return (
-    <label>
-      {props.label}
-      <select {...bind(props, props.of)}>
-        {[...new Set([...props.usual, props.draft[props.of]])].map((value) => (
-          <option key={value} value={value}>
-            {value || "as in the SQL"}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
+  const { draft, of, label, usual, onChange } = props;
+  const options = [...new Set([...usual, draft[of]])].map((value) => [value, value || "as in the SQL"] as const);
+  return <Select label={label} value={draft[of]} options={options} onChange={(value) => onChange({ [of]: value })} />;
 }
 
 interface ChoicesProps {
@@ -48,16 +40,13 @@ interface ChoicesProps {
 }
 
 function Choices({ legend, options, chosen, onChange }: ChoicesProps): JSX.Element {
-  const toggle = (value: string): void =>
-    onChange(chosen.includes(value) ? chosen.filter((other) => other !== value) : [...chosen, value]);
   return (
     <fieldset>
       <legend>{legend}</legend>
       {options.map(([value, remark]) => (
-        <label key={value}>
-          <input type="checkbox" checked={chosen.includes(value)} onChange={() => toggle(value)} />
+        <Checkbox key={value} {...{ value, chosen, onChange }}>
           {value} {remark && <small>{remark}</small>}
-        </label>
+        </Checkbox>
       ))}
     </fieldset>
   );
@@ -90,16 +79,12 @@ export function ConditionFields(
         <textarea {...bind(props, "text")} rows={draft.isSql ? 3 : 1} spellcheck={false} />
       </label>
       <div class="rule-row">
-        <label>
-          Fire if the {draft.isSql ? "query" : "count"}
-          <select {...bind(props, "test")}>
-            {tests.map((test) => (
-              <option key={test} value={test}>
-                {TESTS[test]}
-              </option>
-            ))}
-          </select>
-        </label>
+        <Select
+          label={`Fire if the ${draft.isSql ? "query" : "count"}`}
+          value={draft.test}
+          options={tests.map((test) => [test, TESTS[test]])}
+          onChange={(test) => onChange({ test: test as Draft["test"] })}
+        />
         {(draft.test === "above" || draft.test === "below") && (
           <label>
             Threshold <input type="number" step="any" required {...bind(props, "limit")} />

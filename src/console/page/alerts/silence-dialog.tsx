@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { scopeText, withLabel } from "../../../cluster/alerts/silences.js";
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../../job/alert-rule.js";
+import { type Options, Select } from "../controls.js";
 import { visible } from "../format.js";
 import { ModalForm } from "../modal-form.js";
 import { clock, isLocalTime, isoOf, zoneName } from "../times.js";
@@ -23,7 +24,7 @@ export function SilenceDialog({ rule, onClose }: { readonly rule: ListedRule; on
   // The choices must not move when the rules are refreshed.
   const [current] = useState(rule.alerts.map(({ labels }) => labels).filter((one) => Object.keys(one).length > 0));
   const [scope, setScope] = useState("all");
-  const [minutes, setMinutes] = useState(120);
+  const [minutes, setMinutes] = useState("120");
   const [comment, setComment] = useState("");
   const [start, setStart] = useState("");
   const fromMs = start === "" ? undefined : Date.parse(isLocalTime.value ? start : `${start}Z`);
@@ -32,12 +33,18 @@ export function SilenceDialog({ rule, onClose }: { readonly rule: ListedRule; on
     if (labels !== undefined && Object.keys(labels).length === 0) throw new Error("Enter at least one label.");
     const from = fromMs === undefined ? undefined : isoOf(fromMs);
     const done = (labels ?? from) === undefined ? `${name} is silenced.` : "Silence added.";
-    await changeRule("silence", { name, minutes, comment, labels, from }, done);
+    await changeRule("silence", { name, minutes: Number(minutes), comment, labels, from }, done);
   };
   return (
     <ModalForm title={`Silence ${name}`} isNarrow action="Silence" onSubmit={silence} onClose={onClose}>
       <p class="muted">The rule is still evaluated, but silenced alerts notify nobody.</p>
-      <ScopeFields current={current} scope={scope} onChange={setScope} />
+      <Select label="Applies to" value={scope} options={scopesOf(current)} onChange={setScope} />
+      {scope === "typed" && (
+        <label class="is-code">
+          Labels, one per line
+          <textarea class="field" name="labels" placeholder="host=web-1" required spellcheck={false} />
+        </label>
+      )}
       <label>
         Start in {zoneName()}, or empty for now
         <input
@@ -47,16 +54,7 @@ export function SilenceDialog({ rule, onClose }: { readonly rule: ListedRule; on
           onInput={({ currentTarget }) => setStart(currentTarget.value)}
         />
       </label>
-      <label>
-        For
-        <select class="field" value={minutes} onInput={({ currentTarget }) => setMinutes(Number(currentTarget.value))}>
-          {Object.entries(DURATIONS).map(([value, label]) => (
-            <option key={value} value={value}>
-              {label}
-            </option>
-          ))}
-        </select>
-      </label>
+      <Select label="For" value={minutes} options={Object.entries(DURATIONS)} onChange={setMinutes} />
       <label>
         Comment
         <textarea
@@ -66,40 +64,16 @@ export function SilenceDialog({ rule, onClose }: { readonly rule: ListedRule; on
         />
       </label>
       <p>
-        Ends at <b>{clock((fromMs || Date.now()) + minutes * 60_000)}</b>. An alert that began in the meantime and still
-        fires is then notified.
+        Ends at <b>{clock((fromMs || Date.now()) + Number(minutes) * 60_000)}</b>. An alert that began in the meantime
+        and still fires is then notified.
       </p>
     </ModalForm>
   );
 }
 
-interface ScopeProps {
-  /** The labels of the current alerts. */
-  readonly current: readonly Labels[];
-  /** `all`, `typed`, or an index of `current`. */
-  readonly scope: string;
-  onChange(scope: string): void;
-}
-
-const ScopeFields = ({ current, scope, onChange }: ScopeProps): JSX.Element => (
-  <>
-    <label>
-      Applies to
-      <select class="field" value={scope} onInput={({ currentTarget }) => onChange(currentTarget.value)}>
-        <option value="all">All alerts of the rule</option>
-        {current.map((labels, index) => (
-          <option key={labels} value={index}>
-            {visible(scopeText(labels))}
-          </option>
-        ))}
-        <option value="typed">Alerts with these labels…</option>
-      </select>
-    </label>
-    {scope === "typed" && (
-      <label class="is-code">
-        Labels, one per line
-        <textarea class="field" name="labels" placeholder="host=web-1" required spellcheck={false} />
-      </label>
-    )}
-  </>
-);
+/** The value of a scope is `all`, `typed`, or an index of `current`, which has the labels of the current alerts. */
+const scopesOf = (current: readonly Labels[]): Options => [
+  ["all", "All alerts of the rule"],
+  ...current.map((labels, index) => [String(index), visible(scopeText(labels))] as const),
+  ["typed", "Alerts with these labels…"],
+];

@@ -3,8 +3,8 @@
 import type { JSX } from "preact";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { scopeText } from "../../../cluster/alerts/silences.js";
+import { Button } from "../controls.js";
 import { visible } from "../format.js";
-import { Button } from "../parts.js";
 import { clock } from "../times.js";
 import { endSilence } from "./rules.js";
 
@@ -24,9 +24,7 @@ export function SilenceList({ rules }: { readonly rules: readonly ListedRule[] }
               {comment && `: “${visible(comment)}”`}
             </small>
           </p>
-          <Button kind="" onClick={() => endSilence(name, id)}>
-            {Date.parse(from) > Date.now() ? "Remove" : "End"}
-          </Button>
+          <Button onClick={() => endSilence(name, id)}>{Date.parse(from) > Date.now() ? "Remove" : "End"}</Button>
         </div>
       ))}
     </section>

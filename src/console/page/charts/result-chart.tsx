@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { TOP_LINES, TOP_SERIES } from "../../../charts/build-charts.js";
 import { type Chart, type FigureChart, isTimeChart, type TimeChart } from "../../../charts/chart-model.js";
 import { valueText, widthText } from "../../../charts/units.js";
+import { LinkButton } from "../controls.js";
 import { count, listed, visible } from "../format.js";
 import { params, setParams } from "../location.js";
 import { zoneName } from "../times.js";
@@ -61,9 +62,9 @@ function MoreSeries({ total, usual }: Readonly<Record<"total" | "usual", number>
   const showsAll = params.value.has("all");
   const more = total > MAX_SERIES ? `the top ${MAX_SERIES}` : `all ${total}`;
   return (
-    <button type="button" class="link" onClick={() => setParams({ all: showsAll ? "" : "1" }, { replace: true })}>
+    <LinkButton onClick={() => setParams({ all: showsAll ? "" : "1" }, { replace: true })}>
       Draw {showsAll ? `only ${usual}` : more}
-    </button>
+    </LinkButton>
   );
 }
 

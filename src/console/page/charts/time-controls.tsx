@@ -5,8 +5,9 @@ import { durationMs } from "../../../base/duration.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import type { Span } from "../../../charts/chart-model.js";
 import { widthText } from "../../../charts/units.js";
+import { LinkButton } from "../controls.js";
 import { params, setParams } from "../location.js";
-import { closePopover, Popover } from "../popover.js";
+import { MenuItem, MenuLabel, Popover } from "../popover.js";
 import { rangeParams } from "../time-range.js";
 
 /** `out` keeps the range before the first zoom, as `SINCE/UNTIL`. Either part may be empty. */
@@ -20,11 +21,7 @@ export function zoom(span: Span): void {
 export function ZoomOut(): JSX.Element | null {
   const [since, until] = params.value.get("out")?.split("/") ?? [];
   if (since === undefined || !params.value.has("until")) return null;
-  return (
-    <button type="button" class="link" onClick={() => setParams({ since, until, out: undefined })}>
-      Zoom out
-    </button>
-  );
+  return <LinkButton onClick={() => setParams({ since, until, out: undefined })}>Zoom out</LinkButton>;
 }
 
 const SHIFTS = ["1h", "1d", "7d"];
@@ -41,25 +38,13 @@ export function shiftText(shiftMs: number = DAY_MS): string {
 export function CompareMenu(): JSX.Element {
   const chosen = comparedShift();
   const nameOf = (shift: string | undefined): string => (shift ? shiftText(durationMs(shift)) : "nothing");
-  const label = (
-    <span class="clip">
-      <span class="muted">Compare with</span> {nameOf(chosen)}
-    </span>
-  );
+  const label = <MenuLabel name="Compare with" value={nameOf(chosen)} />;
   return (
     <Popover class={`btn menu compare-menu${chosen ? " is-set" : ""}`} label={label}>
       {[undefined, ...SHIFTS].map((shift) => (
-        <button
-          type="button"
-          key={shift}
-          aria-pressed={shift === chosen}
-          onClick={({ currentTarget }) => {
-            closePopover(currentTarget);
-            setParams({ compare: shift });
-          }}
-        >
+        <MenuItem key={shift} aria-pressed={shift === chosen} onClick={() => setParams({ compare: shift })}>
           {nameOf(shift).replace(/^./, (letter) => letter.toUpperCase())}
-        </button>
+        </MenuItem>
       ))}
     </Popover>
   );

@@ -7,6 +7,7 @@ import type { TimeChart } from "../../../charts/chart-model.js";
 import { stacked } from "../../../charts/time-chart.js";
 import { lastComplete } from "../../../charts/time-intervals.js";
 import { heightOn } from "../../../charts/units.js";
+import { useWindowEvent } from "../effects.js";
 import type { Drawing } from "./plot-canvas.js";
 import { spanBetween, targetOf } from "./selection.js";
 import { zoom } from "./time-controls.js";
@@ -61,16 +62,10 @@ export function useCursor(drawing: Drawing, root: RefObject<HTMLElement | null>,
   const clear = (): void => {
     if (cursor.peek()?.owner === root) cursor.value = undefined;
   };
-  useEffect(() => {
-    const onPress = ({ target }: Event): void => {
-      if (target instanceof Node && !root.current?.contains(target)) clear();
-    };
-    addEventListener("pointerdown", onPress);
-    return () => {
-      removeEventListener("pointerdown", onPress);
-      clear();
-    };
-  }, []);
+  useWindowEvent("pointerdown", ({ target }) => {
+    if (target instanceof Node && !root.current?.contains(target)) clear();
+  });
+  useEffect(() => clear, []);
   const at = (index: number, series: string | undefined): Cursor => {
     const timeMs = chart.intervals[Math.max(0, Math.min(chart.intervals.length - 1, index))]?.sinceMs ?? 0;
     return { owner: root, timeMs, series, isPinned: false };

@@ -1,14 +1,16 @@
 /** The running and finished jobs of the cluster. */
 
 import { Fragment, type JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { coverageText } from "../../../job/coverage-text.js";
 import { isEndUnknown, type JobSelection, type JobStatus, phaseText } from "../../../job/status.js";
 import type { JobResultEvent } from "../../routes/jobs.js";
 import { messageOf, request, stream } from "../api.js";
+import { Button, QuietButton } from "../controls.js";
+import { useAbortable } from "../effects.js";
 import { bytes, count, duration, listed } from "../format.js";
 import { href } from "../location.js";
-import { Button, Card, Caveats, CommandBox, Meter, Problem, ProgressText, WrappingGrid } from "../parts.js";
+import { Card, Caveats, CommandBox, Meter, Problem, ProgressText, WrappingGrid } from "../parts.js";
 import type { Polled } from "../requests.js";
 import { ResultTable } from "../result-table.js";
 import { clusterCommand, status } from "../status.js";
@@ -114,15 +116,15 @@ function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
             New query without {absentNodes}
           </a>
         )}
-        <Button isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <QuietButton aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           Preview
-        </Button>
+        </QuietButton>
         {mayCancel(status.value.user, job) && (
           <Button kind={isConfirming ? "" : "quiet"} onClick={cancel}>
             {isConfirming ? "Yes, cancel it" : "Cancel"}
           </Button>
         )}
-        {isConfirming && <Button onClick={() => setConfirming(false)}>Keep running</Button>}
+        {isConfirming && <QuietButton onClick={() => setConfirming(false)}>Keep running</QuietButton>}
       </div>
       {isOpen && <JobDetails job={job} />}
     </div>
@@ -132,9 +134,7 @@ function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
 /** Shows the first rows of a job, and refreshes them while it runs. */
 export function JobRows({ id }: { readonly id: string }): JSX.Element {
   const [{ value, error }, setResult] = useState<Polled<JobResultEvent>>({});
-  useEffect(() => {
-    const controller = new AbortController();
-    const { signal } = controller;
+  const watch = (signal: AbortSignal): void => {
     const follow = async (): Promise<void> => {
       for await (const event of stream<JobResultEvent>("jobs/result", { id }, signal)) {
         setResult({ value: event });
@@ -143,8 +143,8 @@ export function JobRows({ id }: { readonly id: string }): JSX.Element {
     };
     const fail = (cause: unknown): void => setResult({ error: messageOf(cause) });
     follow().catch(fail);
-    return () => controller.abort();
-  }, [id]);
+  };
+  useAbortable(watch, [id]);
   if (value === undefined) return <p class="page-empty">{error ?? "Loading…"}</p>;
   const { state, missing } = value.status;
   return (
@@ -239,7 +239,7 @@ function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.El
       </WrappingGrid>
       {jobs.length > limit && (
         <p class="page-tools">
-          <Button onClick={() => setLimit(limit * 4)}>Show older jobs</Button>
+          <QuietButton onClick={() => setLimit(limit * 4)}>Show older jobs</QuietButton>
         </p>
       )}
     </Card>

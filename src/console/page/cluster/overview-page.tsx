@@ -8,6 +8,7 @@ import { percentText } from "../../../client/doctor/findings-text.js";
 import { MAX_LISTED_MEMBERS } from "../../../client/fleet-summary.js";
 import type { ListedFile } from "../../../service/operations/sources.js";
 import type { ListedMember } from "../../../wire/wire-cluster.js";
+import { Button } from "../controls.js";
 import { bytes, counted, duration, listed } from "../format.js";
 import { href } from "../location.js";
 import { Card, CommandBox, Dot, Grid, Head, Verdict, WrappingGrid } from "../parts.js";
@@ -136,9 +137,7 @@ function Nodes({ problems }: Pick<Diagnosis, "problems">): JSX.Element {
       )}
       {shown.length < members.length && (
         <p>
-          <button type="button" class="btn" onClick={() => setShowsAll(true)}>
-            Show {counted(members.length - shown.length, "other node")}
-          </button>
+          <Button onClick={() => setShowsAll(true)}>Show {counted(members.length - shown.length, "other node")}</Button>
         </p>
       )}
     </Card>

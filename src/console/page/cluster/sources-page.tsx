@@ -4,9 +4,10 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { groupByLog, type LogFiles, totalsOf } from "../../../base/log-totals.js";
 import type { ListedFile, SourceListing } from "../../../service/operations/sources.js";
+import { QuietButton } from "../controls.js";
 import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
-import { Button, Card, Caveats, Problem, WrappingGrid } from "../parts.js";
+import { Card, Caveats, Problem, WrappingGrid } from "../parts.js";
 import type { Polled } from "../requests.js";
 import { status } from "../status.js";
 import { stampOf, zoneName } from "../times.js";
@@ -77,7 +78,9 @@ function Source({ name, files }: { readonly name: string; readonly files: readon
       <p class="page-tools">
         <Links inputs={isLocal ? [name] : inputs.filter((input) => input.startsWith(name))} label={title} />
         {(isByFile || rows.length < files.length) && (
-          <Button onClick={() => setByFile(!isByFile)}>{isByFile ? "Group rotated files" : "Show every file"}</Button>
+          <QuietButton onClick={() => setByFile(!isByFile)}>
+            {isByFile ? "Group rotated files" : "Show every file"}
+          </QuietButton>
         )}
         {lacking.includes(title) && (
           <b class="bad">
@@ -88,7 +91,9 @@ function Source({ name, files }: { readonly name: string; readonly files: readon
       {rows.length > 0 && <Logs label={`Files of ${title}`} rows={rows.slice(0, limit)} />}
       {rows.length > limit && (
         <p class="page-tools">
-          <Button onClick={() => setLimit(limit * 4)}>Show more ({count(rows.length - limit)} remaining)</Button>
+          <QuietButton onClick={() => setLimit(limit * 4)}>
+            Show more ({count(rows.length - limit)} remaining)
+          </QuietButton>
         </p>
       )}
     </Card>

@@ -6,10 +6,10 @@ import { identified } from "../../../analysis/dashboards/panel-ids.js";
 import { definedOnly } from "../../../base/defined-only.js";
 import type { Dashboard, Panel } from "../../../job/dashboard.js";
 import type { Choice } from "../../dashboards/model.js";
+import { Button, Select } from "../controls.js";
 import { visible } from "../format.js";
 import { params } from "../location.js";
 import { nameFor } from "../names.js";
-import { Button } from "../parts.js";
 import { loadSaved, saved, savedError } from "../saved.js";
 import { toast } from "../toast.js";
 import { Field, FormDialog, type FormValues } from "./form-dialog.js";
@@ -27,9 +27,7 @@ export function AddButton(props: Omit<AddProps, "onClose">): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Button kind="" onClick={() => setOpen(true)}>
-        Add to dashboard
-      </Button>
+      <Button onClick={() => setOpen(true)}>Add to dashboard</Button>
       {isOpen && <AddDialog {...props} onClose={() => setOpen(false)} />}
     </>
   );
@@ -49,6 +47,7 @@ function AddDialog({ panel, inputs, onClose }: AddProps): JSX.Element | null {
   if (list === undefined) return null;
   const name = chosen ?? list.dashboards[0]?.definition.name ?? "";
   const base = list.dashboards.find(({ definition }) => definition.name === name)?.definition;
+  const options = list.dashboards.map(({ definition }) => [definition.name, visible(titleOf(definition))] as const);
   const sources = inputs.length === 0 ? undefined : inputs.map((input) => input.replace(/^([\w.-]+):$/, "$1"));
   const submit = async (value: FormValues, choice: Choice | undefined): Promise<void> => {
     const since = params.value.has("until")
@@ -76,17 +75,13 @@ function AddDialog({ panel, inputs, onClose }: AddProps): JSX.Element | null {
       onSubmit={submit}
     >
       <Field label="Title" name="title" value={panel.title} isRequired />
-      <label class="is-wide">
-        Dashboard
-        <select class="field" value={name} onChange={(event) => setChosen(event.currentTarget.value)}>
-          {list.dashboards.map(({ definition }) => (
-            <option key={definition.name} value={definition.name}>
-              {visible(titleOf(definition))}
-            </option>
-          ))}
-          <option value="">New dashboard…</option>
-        </select>
-      </label>
+      <Select
+        class="is-wide"
+        label="Dashboard"
+        value={name}
+        options={[...options, ["", "New dashboard…"]]}
+        onChange={setChosen}
+      />
       {base === undefined && <Field label="Name" name="dashboard" placeholder="Shop API" isRequired />}
       <pre class="code is-wide">{visible(panel.sql)}</pre>
     </FormDialog>

@@ -5,33 +5,27 @@ import { useEffect, useRef } from "preact/hooks";
 import type { Dashboard } from "../../../job/dashboard.js";
 import type { ValuesEvent } from "../../dashboards/model.js";
 import { CompareMenu } from "../charts/time-controls.js";
+import { SearchIcon } from "../controls.js";
+import { useWindowEvent } from "../effects.js";
 import { visible } from "../format.js";
 import { params, setParams } from "../location.js";
-import { closePopover, Popover } from "../popover.js";
+import { MenuItem, MenuLabel, Popover } from "../popover.js";
 import { TimeRange } from "../time-range.js";
 import { defaultSince, type Panels, variableParam } from "./use-panels.js";
 
 function Variable({ name, found }: { readonly name: string; readonly found: ValuesEvent | undefined }): JSX.Element {
   const chosen = params.value.get(variableParam(name)) ?? "";
-  const label = (
-    <span class="clip">
-      <span class="muted">{visible(name)}</span> {visible(chosen) || "all"}
-    </span>
-  );
+  const label = <MenuLabel name={visible(name)} value={visible(chosen) || "all"} />;
   return (
     <Popover class={chosen === "" ? "btn menu" : "btn menu is-set"} label={label}>
       {[...new Set(["", ...(found?.values ?? []), chosen])].map((value) => (
-        <button
-          type="button"
+        <MenuItem
           key={value}
           aria-pressed={value === chosen}
-          onClick={({ currentTarget }) => {
-            closePopover(currentTarget);
-            setParams({ [variableParam(name)]: value });
-          }}
+          onClick={() => setParams({ [variableParam(name)]: value })}
         >
           <span class="clip">{visible(value) || "All"}</span>
-        </button>
+        </MenuItem>
       ))}
       {found?.hasMore && <p>These are the most frequent values. For another, use the filter.</p>}
     </Popover>
@@ -44,16 +38,12 @@ function Filter({ onRepeat }: { onRepeat(): void }): JSX.Element {
   useEffect(() => {
     if (input.current !== null) input.current.value = text;
   }, [text]);
-  useEffect(() => {
-    const onKey = (event: KeyboardEvent): void => {
-      const isTyping = event.target instanceof Element && event.target.closest("input, textarea, select, dialog");
-      if (event.key !== "/" || isTyping || event.ctrlKey || event.metaKey) return;
-      event.preventDefault();
-      input.current?.focus();
-    };
-    addEventListener("keydown", onKey);
-    return () => removeEventListener("keydown", onKey);
-  }, []);
+  useWindowEvent("keydown", (event) => {
+    const isTyping = event.target instanceof Element && event.target.closest("input, textarea, select, dialog");
+    if (event.key !== "/" || isTyping || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    input.current?.focus();
+  });
   const onKeyDown = ({ key, isComposing }: KeyboardEvent): void => {
     const typed = input.current?.value.trim();
     if (key !== "Enter" || isComposing) return;
@@ -63,9 +53,7 @@ function Filter({ onRepeat }: { onRepeat(): void }): JSX.Element {
   return (
     <search class="search-box">
       <div class="search-field">
-        <svg viewBox="0 0 16 16" aria-hidden="true">
-          <path d="M11 11l3 3M12 7A5 5 0 1 1 2 7a5 5 0 0 1 10 0" />
-        </svg>
+        <SearchIcon />
         <input
           ref={input}
           aria-label="Filter"

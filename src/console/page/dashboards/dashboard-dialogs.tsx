@@ -7,6 +7,7 @@ import { definedOnly } from "../../../base/defined-only.js";
 import { type Dashboard, PANEL_CHARTS, PANEL_SCALES, PANEL_UNITS, type Panel } from "../../../job/dashboard.js";
 import type { Choice as ConflictChoice } from "../../dashboards/model.js";
 import { KIND_NAMES } from "../charts/chart-context.js";
+import { type Options, Select } from "../controls.js";
 import { useDraft } from "../drafts.js";
 import { Choice } from "../explore/parts.js";
 import { nameFor } from "../names.js";
@@ -90,26 +91,11 @@ function panelOf(value: FormValues, kind: keyof typeof QUERY_KINDS): Panel {
   };
 }
 
-const Select = (props: {
-  label: string;
-  name: string;
-  value: string | undefined;
-  options: readonly (readonly [string, string])[];
-}): JSX.Element => {
+/** A menu whose first option leaves the choice to the panel. */
+function Setting(props: { label: string; name: string; value: string | undefined; options: Options }): JSX.Element {
   const [value, setValue] = useState(useInitial(props.name, props.value));
-  return (
-    <label>
-      {props.label}
-      <select class="field" name={props.name} value={value} onChange={(event) => setValue(event.currentTarget.value)}>
-        {[["", "Automatic"], ...props.options].map(([key, text]) => (
-          <option key={key} value={key}>
-            {text}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
-};
+  return <Select {...props} value={value} options={[["", "Automatic"], ...props.options]} onChange={setValue} />;
+}
 
 function LongFields({
   panel,
@@ -181,10 +167,10 @@ export function PanelDialog({ base, panelId, onClose: close }: PanelDialogProps)
       <LongFields panel={panel} kind={kind} />
       <div class="is-group" hidden={kind === "text"}>
         <Field label="Sources" name="sources" value={panel?.sources?.join(", ")} placeholder="those of the dashboard" />
-        <Select label="Chart" name="chart" value={panel?.chart} options={Object.entries(KIND_NAMES)} />
-        <Select label="Unit" name="unit" value={panel?.unit} options={PANEL_UNITS.map((unit) => [unit, unit])} />
+        <Setting label="Chart" name="chart" value={panel?.chart} options={Object.entries(KIND_NAMES)} />
+        <Setting label="Unit" name="unit" value={panel?.unit} options={PANEL_UNITS.map((unit) => [unit, unit])} />
         <Field label="Top" name="top" value={panel?.top} placeholder="automatic" max={1000} isNarrow />
-        <Select label="Scale" name="scale" value={panel?.scale} options={Object.entries(SCALE_NAMES)} />
+        <Setting label="Scale" name="scale" value={panel?.scale} options={Object.entries(SCALE_NAMES)} />
         <Field label="Thresholds" name="thresholds" value={panel?.thresholds?.join(", ")} isNarrow />
         <Field label="Per" name="per" value={panel?.per} placeholder="such as 1m" isNarrow />
       </div>

@@ -2,12 +2,13 @@
 
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
+import { Button, QuietButton } from "../controls.js";
 import { readDraft, useDraft, writeDraft } from "../drafts.js";
 import { Choice } from "../explore/parts.js";
 import { visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
-import { Button, Problem } from "../parts.js";
-import { Popover } from "../popover.js";
+import { Problem } from "../parts.js";
+import { MenuItem, Popover } from "../popover.js";
 import { save } from "../save.js";
 import { saved } from "../saved.js";
 import { rangeParams } from "../time-range.js";
@@ -16,7 +17,6 @@ import { DashboardBar } from "./dashboard-bar.js";
 import { PanelDialog, SettingsDialog } from "./dashboard-dialogs.js";
 import { DashboardList, Freshness } from "./dashboard-head.js";
 import { FormDialog } from "./form-dialog.js";
-import { MenuItem } from "./panel-card.js";
 import { type Editing, PanelGrid } from "./panel-grid.js";
 import { deleteDashboard, titleOf } from "./saving.js";
 import { type Selected, type Shown, useDashboard, yamlDraftKey } from "./use-dashboard.js";
@@ -98,7 +98,7 @@ function Board({ shown, selected, menu, onDialog }: BoardProps): JSX.Element {
         {hasDraft && !showsYaml && (
           <p class="card dashboard-notice">
             You have unsaved changes to the YAML.
-            <Button onClick={() => setParams({ yaml: "1" })}>Continue editing</Button>
+            <QuietButton onClick={() => setParams({ yaml: "1" })}>Continue editing</QuietButton>
           </p>
         )}
         {showsYaml ? (
@@ -146,7 +146,7 @@ function Actions({
           </>
         )}
       </Popover>
-      <Button kind="" onClick={() => onDialog(stored ? { kind: "panel", panelId: undefined } : { kind: "copy" })}>
+      <Button onClick={() => onDialog(stored ? { kind: "panel", panelId: undefined } : { kind: "copy" })}>
         {stored ? "Add panel" : "Save a copy"}
       </Button>
     </div>

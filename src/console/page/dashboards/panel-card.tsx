@@ -11,11 +11,12 @@ import type { MarkersEvent, PanelEvent } from "../../dashboards/model.js";
 import { AlertLink } from "../alerts/alert-link.js";
 import { messageOf, request } from "../api.js";
 import { type ChartContext, linesLink } from "../charts/chart-context.js";
+import { LinkButton } from "../controls.js";
 import { gapOf } from "../explore/verdict.js";
 import { count, listed, visible } from "../format.js";
 import { href } from "../location.js";
 import { nameFor } from "../names.js";
-import { closePopover, Popover } from "../popover.js";
+import { MenuItem, Popover } from "../popover.js";
 import { save } from "../save.js";
 import { rangeParams } from "../time-range.js";
 import { zoneName, zoneOffsetMs, zoneOption } from "../times.js";
@@ -24,25 +25,6 @@ import { CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel
 import type { PanelResult } from "./use-panels.js";
 
 const DEFAULT_ROWS = 100;
-
-/** A button of a menu, which closes when it is pressed. */
-export const MenuItem = ({
-  onClick,
-  children,
-}: {
-  onClick(): void;
-  readonly children: ComponentChildren;
-}): JSX.Element => (
-  <button
-    type="button"
-    onClick={({ currentTarget }) => {
-      closePopover(currentTarget);
-      onClick();
-    }}
-  >
-    {children}
-  </button>
-);
 
 const isCountTable = ({ chart, by }: Panel): boolean => chart === "table" && by !== undefined;
 
@@ -167,9 +149,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
       {error !== undefined && (
         <div class="panel-failure">
           <pre class="page-problem">{visible(error)}</pre>
-          <button type="button" class="link" onClick={onRetry}>
-            Try again
-          </button>
+          <LinkButton onClick={onRetry}>Try again</LinkButton>
         </div>
       )}
       {result === undefined && <WithoutResult panel={panel} />}

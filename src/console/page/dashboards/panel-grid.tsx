@@ -4,7 +4,8 @@ import type { JSX, TargetedPointerEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { IdentifiedPanel as Panel } from "../../../analysis/dashboards/panel-ids.js";
 import { visible } from "../format.js";
-import { MenuItem, PanelCard } from "./panel-card.js";
+import { MenuItem } from "../popover.js";
+import { PanelCard } from "./panel-card.js";
 import { type Panels, queryKey } from "./use-panels.js";
 
 const COLUMNS = 12;

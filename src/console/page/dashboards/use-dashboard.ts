@@ -5,6 +5,7 @@ import type { Dashboard } from "../../../job/dashboard.js";
 import type { AutomaticDashboard, SavedList } from "../../dashboards/model.js";
 import { messageOf, request } from "../api.js";
 import { readDraft } from "../drafts.js";
+import { useAbortable } from "../effects.js";
 import { href, params, setParams } from "../location.js";
 import { loadSaved, saved, savedError } from "../saved.js";
 import { clusterState } from "../status.js";
@@ -37,15 +38,13 @@ function useAutomatic(source: string | undefined): { readonly built?: AutomaticD
   useEffect(() => {
     if (state.error !== undefined) setAttempt(attempt + 1);
   }, [clusterState.value]);
-  useEffect(() => {
-    const controller = new AbortController();
-    if (source !== undefined) {
-      request("dashboards/automatic", { source }, controller.signal)
-        .then(async (response) => setState({ source, built: await response.json() }))
-        .catch((error) => controller.signal.aborted || setState({ source, error: messageOf(error) }));
-    }
-    return () => controller.abort();
-  }, [source, attempt]);
+  const load = (abort: AbortSignal): void => {
+    if (source === undefined) return;
+    request("dashboards/automatic", { source }, abort)
+      .then(async (response) => setState({ source, built: await response.json() }))
+      .catch((error) => abort.aborted || setState({ source, error: messageOf(error) }));
+  };
+  useAbortable(load, [source, attempt]);
   return state.source === source ? state : {};
 }
 

@@ -7,9 +7,10 @@ import type { Dashboard } from "../../../job/dashboard.js";
 import type { Choice } from "../../dashboards/model.js";
 import { messageOf } from "../api.js";
 import { ConflictChoice } from "../conflict-choice.js";
+import { QuietButton } from "../controls.js";
 import { visible } from "../format.js";
 import { ConflictError } from "../modal-form.js";
-import { Button, Problem } from "../parts.js";
+import { Problem } from "../parts.js";
 import { editDashboard } from "./saving.js";
 
 type Panels = readonly IdentifiedPanel[];
@@ -36,7 +37,7 @@ export function useLayout(dashboard: Dashboard): Layout {
       setNotice(
         <p class="card dashboard-notice" role="alert">
           {visible(undoable)}
-          <Button onClick={() => void save(after, before)}>Undo</Button>
+          <QuietButton onClick={() => void save(after, before)}>Undo</QuietButton>
         </p>,
       );
     } catch (error) {

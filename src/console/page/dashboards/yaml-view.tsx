@@ -6,11 +6,12 @@ import { shellWord } from "../../../base/shell-word.js";
 import type { Choice } from "../../dashboards/model.js";
 import { messageOf } from "../api.js";
 import { ConflictChoice } from "../conflict-choice.js";
+import { Button, PrimaryButton, QuietButton } from "../controls.js";
 import { readDraft, useDraft } from "../drafts.js";
 import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { ConflictError } from "../modal-form.js";
-import { Button, Problem } from "../parts.js";
+import { Problem } from "../parts.js";
 import { save } from "../save.js";
 import { saved } from "../saved.js";
 import { changeText, editDashboard, type Stored } from "./saving.js";
@@ -86,13 +87,9 @@ export function YamlView({ stored, file }: YamlViewProps): JSX.Element {
           <ConflictChoice {...found} onChoose={(side) => void submit({ side, version: found.version })} />
         )}
         <div class="actions">
-          <Button kind="primary" onClick={() => void submit()}>
-            Save
-          </Button>
-          <Button kind="" onClick={() => void save(`${name}.yaml`, new Blob([text]))}>
-            Download
-          </Button>
-          {draft !== undefined && <Button onClick={discard}>Discard my changes</Button>}
+          <PrimaryButton onClick={() => void submit()}>Save</PrimaryButton>
+          <Button onClick={() => void save(`${name}.yaml`, new Blob([text]))}>Download</Button>
+          {draft !== undefined && <QuietButton onClick={discard}>Discard my changes</QuietButton>}
         </div>
       </div>
     </div>

@@ -7,6 +7,7 @@ import type { LogFile } from "../../../analysis/series/dimensions.js";
 import { nameList } from "../../../base/name-list.js";
 import type { Line, LinesEvent } from "../../explore/model.js";
 import { type SpanRow, waterfallOf } from "../../explore/waterfall.js";
+import { LinkButton } from "../controls.js";
 import { counted, numberOf, visible } from "../format.js";
 import { setParams } from "../location.js";
 import { status } from "../status.js";
@@ -90,9 +91,7 @@ export function Around({ anchor, style, paths }: AroundProps): JSX.Element {
         </p>
         {spans.length > 0 && <Choice<typeof form> label="Show as" options={FORMS} value={form} onChange={setForm} />}
         {trace === undefined && count < MAX_COUNT && (
-          <button type="button" class="link" onClick={() => setCount(count * 4)}>
-            More lines
-          </button>
+          <LinkButton onClick={() => setCount(count * 4)}>More lines</LinkButton>
         )}
         {trace === undefined && (
           <Choice<ContextScope>

@@ -10,6 +10,7 @@ import type { QueryEvent, QueryOutcome } from "../../../service/operations/query
 import { AGGREGATES, type Aggregate, chartSql, fieldsFor } from "../../explore/chart-query.js";
 import type { ChartContext } from "../charts/chart-context.js";
 import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
+import { type Options, Select } from "../controls.js";
 import { visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Caveats, Problem } from "../parts.js";
@@ -20,28 +21,8 @@ import type { SearchResult } from "./use-search.js";
 import type { Table } from "./use-table.js";
 import { gapOf } from "./verdict.js";
 
-interface MenuProps {
-  readonly label: string;
-  readonly value: string;
-  readonly options: readonly (readonly [value: string, text: string])[];
-  onChange(value: string): void;
-}
-
-const Menu = ({ label, value, options, onChange }: MenuProps): JSX.Element => (
-  <label>
-    {label}
-    <select class="field" value={value} onChange={({ currentTarget }) => onChange(currentTarget.value)}>
-      {options.map(([key, text]) => (
-        <option key={key} value={key}>
-          {visible(text)}
-        </option>
-      ))}
-    </select>
-  </label>
-);
-
-const optionsOf = (names: readonly string[]): MenuProps["options"] =>
-  [...new Set(names)].map((name) => [name, name || "nothing"] as const);
+const optionsOf = (names: readonly string[]): Options =>
+  [...new Set(names)].map((name) => [name, visible(name) || "nothing"] as const);
 
 /** Returns the choices in the URL with their SQL, once the search has been counted. */
 function chartQueryOf({ columns, counts, start, isCounted }: SearchResult, condition: string | undefined) {
@@ -80,9 +61,11 @@ export function ChartTab({ result, table }: { readonly result: SearchResult; rea
   return (
     <>
       <div class="subhead chart-menus">
-        <Menu label="Show" value={aggregate} options={Object.entries(AGGREGATES)} onChange={choose("show")} />
-        {aggregate !== "count" && <Menu label="Of" value={field} options={optionsOf(fields)} onChange={choose("of")} />}
-        <Menu label="By" value={by} options={optionsOf(groupings)} onChange={choose("by")} />
+        <Select label="Show" value={aggregate} options={Object.entries(AGGREGATES)} onChange={choose("show")} />
+        {aggregate !== "count" && (
+          <Select label="Of" value={field} options={optionsOf(fields)} onChange={choose("of")} />
+        )}
+        <Select label="By" value={by} options={optionsOf(groupings)} onChange={choose("by")} />
         <span class="grow" />
         {sql !== undefined && (
           <a class="btn" href={href("query", { sql, in: inputs, since, until, gaps })}>

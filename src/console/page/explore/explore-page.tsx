@@ -1,9 +1,11 @@
 /** The Explore page: verdict, search, histogram, facets and tabs. See docs/console.md#explore. */
 
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Incident } from "../../../analysis/series/why-model.js";
 import type { SearchSelection } from "../../../charts/line-selection.js";
+import { PrimaryButton } from "../controls.js";
+import { useWindowEvent } from "../effects.js";
 import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { isLong } from "../times.js";
@@ -152,10 +154,7 @@ export function ExplorePage(): JSX.Element {
   useDatedLines(result);
   const { tab } = view.value;
   const [showsFacets, setShowsFacets] = useState(false);
-  useEffect(() => {
-    addEventListener("keydown", onShortcut);
-    return () => removeEventListener("keydown", onShortcut);
-  }, []);
+  useWindowEvent("keydown", onShortcut);
   const rises = useMemo(() => spikesOf(result), [result.counts, result.isCounted]);
   const incidents = useIncidents(result, rises.at(-1)?.focus === "warn");
   // The histogram counts lines in a part of the logs, so the analysis overrules it.
@@ -187,9 +186,7 @@ export function ExplorePage(): JSX.Element {
         </h1>
         <p class="muted">{visible(detail)}</p>
         {invitesWhy === true && tab !== "why" && (
-          <button type="button" class="btn primary" onClick={() => openTab("why")}>
-            See what’s different
-          </button>
+          <PrimaryButton onClick={() => openTab("why")}>See what’s different</PrimaryButton>
         )}
       </div>
       <Share {...{ result, question, table }} />

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { type FieldFilter, fieldFilterOf } from "../../../engine/front/search.js";
 import type { Facet, FacetValue } from "../../explore/model.js";
+import { LinkButton } from "../controls.js";
 import { counted, numberOf, visible } from "../format.js";
 import { Mark } from "./parts.js";
 import { FITTING_CHARACTERS, shortLabels, TAIL_CHARACTERS } from "./short-labels.js";
@@ -104,9 +105,7 @@ function FacetView({
       </summary>
       <ul>{rows}</ul>
       {shown.length < values.length && (
-        <button type="button" class="link" onClick={() => setShowsAll(true)}>
-          {values.length - shown.length} more
-        </button>
+        <LinkButton onClick={() => setShowsAll(true)}>{values.length - shown.length} more</LinkButton>
       )}
       {showsAll && distinct > values.length && <p class="aside">{counted(distinct - values.length, "other value")}</p>}
     </details>

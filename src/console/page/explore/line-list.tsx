@@ -4,6 +4,7 @@ import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Line, Notice } from "../../explore/model.js";
+import { LinkButton } from "../controls.js";
 import { visible } from "../format.js";
 import { keyOf, LineDetail, LineRow, type RowStyle } from "./line-row.js";
 import { Mark } from "./parts.js";
@@ -52,11 +53,7 @@ function NoticeRow({ tone, message, skipped }: Notice): JSX.Element {
   return (
     <p class={`notice is-${tone}`}>
       <Mark tone={tone === "bad" ? "error" : tone} /> {visible(message)}
-      {skipped && (
-        <button type="button" class="link" onClick={() => zoom(skipped)}>
-          Show them
-        </button>
-      )}
+      {skipped && <LinkButton onClick={() => zoom(skipped)}>Show them</LinkButton>}
     </p>
   );
 }

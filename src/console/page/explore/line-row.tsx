@@ -1,9 +1,10 @@
 /** One line of a list, and the fields and actions that it opens to. */
 
 import { signal } from "@preact/signals";
-import type { ComponentChildren, JSX } from "preact";
+import type { ComponentChildren, CSSProperties, JSX } from "preact";
 import { type PodPath, parsePodPath, podColor } from "../../../job/pods.js";
 import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
+import { Button, QuietButton } from "../controls.js";
 import { counted, visible } from "../format.js";
 import { status } from "../status.js";
 import { stampOf } from "../times.js";
@@ -49,12 +50,14 @@ interface RowProps extends RowStyle {
   onClick(): void;
 }
 
-/** The number of `hue-N` classes in results.css. */
-const POD_HUES = 8;
+/** Hues in degrees, by `podColor`. */
+const POD_HUES = [150, 260, 320, 200, 125, 235, 290, 175];
+
+const podStyle = (name: string): CSSProperties => ({ "--hue": String(POD_HUES[podColor(name, POD_HUES.length)]) });
 
 function PodName({ path: { namespace, pod, container } }: { readonly path: PodPath }): JSX.Element {
   return (
-    <span class={`pod clip hue-${podColor(pod, POD_HUES)}`} title={visible(`${namespace} ${pod} ${container}`)}>
+    <span class="pod clip" style={podStyle(pod)} title={visible(`${namespace} ${pod} ${container}`)}>
       <span class="muted">{visible(namespace)}</span> {visible(pod)} <span class="muted">{visible(container)}</span>
     </span>
   );
@@ -65,7 +68,11 @@ function FileName({
   nameOfFile,
 }: { readonly line: Line } & Pick<RowStyle, "nameOfFile">): JSX.Element {
   if (container !== undefined)
-    return <span class={`pod clip hue-${podColor(container.name, POD_HUES)}`}>{visible(container.name)}</span>;
+    return (
+      <span class="pod clip" style={podStyle(container.name)}>
+        {visible(container.name)}
+      </span>
+    );
   const pod = parsePodPath(file);
   return pod === undefined ? <span class="file muted clip">{nameOfFile(file)}</span> : <PodName path={pod} />;
 }
@@ -143,20 +150,19 @@ export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
   const record = answer?.raw.startsWith(line.raw.replace(/…$/, "")) ? answer : undefined;
   const { raw = line.raw, fields = [], traceId = null, traceField, patternTerm = null } = record ?? {};
   const isBlock = ({ value }: (typeof fields)[number]): boolean => value.includes("\n");
-  const action = (label: string, onClick: () => void, style = "btn"): JSX.Element => (
-    <button type="button" class={style} onClick={onClick}>
-      {label}
-    </button>
-  );
+
   const everywhere = status.value.isLocal ? "in all files" : "on all nodes";
   return (
     <div class="detail">
       <div class="actions">
-        {action("Lines around this", () => openAround(line))}
-        {traceId !== null &&
-          action(`This trace ${everywhere}`, () => openTrace(line, traceId, traceField ?? undefined))}
-        {patternTerm !== null && action("Lines like this", () => go({ q: narrowed(patternTerm), tab: undefined }))}
-        {action("Copy line", () => copy(raw, "Line"), "btn quiet")}
+        <Button onClick={() => openAround(line)}>Lines around this</Button>
+        {traceId !== null && (
+          <Button onClick={() => openTrace(line, traceId, traceField ?? undefined)}>This trace {everywhere}</Button>
+        )}
+        {patternTerm !== null && (
+          <Button onClick={() => go({ q: narrowed(patternTerm), tab: undefined })}>Lines like this</Button>
+        )}
+        <QuietButton onClick={() => copy(raw, "Line")}>Copy line</QuietButton>
       </div>
       {error !== undefined && <p class="bad">{error}</p>}
       <ul class="fields">

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { Histogram, Line, LinesEvent } from "../../explore/model.js";
+import { Button } from "../controls.js";
 import { counted, visible } from "../format.js";
 import { rangeLabel } from "../time-range.js";
 import { isoOf, spanOf } from "../times.js";
@@ -116,9 +117,9 @@ function NoMatch({ result: { relaxations, start, lines } }: { readonly result: S
         const label = "term" in change ? `Without ${visible(change.term)}` : rangeLabel(change.since);
         const apply = (): void => ("term" in change ? go({ q: change.text || undefined }) : setRange(change.since));
         return (
-          <button type="button" class="btn" key={label} onClick={apply}>
+          <Button key={label} onClick={apply}>
             {label} <span class="muted">{counted(change.lines, "line")}</span>
-          </button>
+          </Button>
         );
       })}
     </div>

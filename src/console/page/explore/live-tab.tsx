@@ -1,9 +1,11 @@
 /** The live tail. Scrolling or opening a row pauses it, and Space resumes it. */
 
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { Line, Notice, TailEvent } from "../../explore/model.js";
+import { LinkButton } from "../controls.js";
+import { useWindowEvent } from "../effects.js";
 import { counted } from "../format.js";
 import { useStream } from "../use-stream.js";
 import { LineList } from "./line-list.js";
@@ -54,16 +56,12 @@ export function LiveTab({
     if (event.type === "following") resume();
     setFeed((before = { rows: [], received: 0 }) => withEvent(before, event));
   });
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      if (event.key !== " " || !(event.target instanceof Element) || !event.target.matches("body, main, .row")) return;
-      if (view.peek().anchor !== undefined) return;
-      event.preventDefault();
-      resume();
-    };
-    addEventListener("keydown", onKeyDown);
-    return () => removeEventListener("keydown", onKeyDown);
-  }, []);
+  useWindowEvent("keydown", (event) => {
+    if (event.key !== " " || !(event.target instanceof Element) || !event.target.matches("body, main, .row")) return;
+    if (view.peek().anchor !== undefined) return;
+    event.preventDefault();
+    resume();
+  });
   if (feed === undefined || request.phase !== "running") return <Pending request={request} doing="Connecting" />;
   const { rows } = paused ?? feed;
   const onReading = (isReading: boolean): void => setPaused(isReading ? feed : undefined);
@@ -77,11 +75,7 @@ export function LiveTab({
             ? "Scroll or open a line to pause."
             : counted(feed.received - paused.received, "new line")}
         </span>
-        {paused !== undefined && (
-          <button type="button" class="link" onClick={resume}>
-            Resume
-          </button>
-        )}
+        {paused !== undefined && <LinkButton onClick={resume}>Resume</LinkButton>}
       </p>
       <LineList key={listKey} count={rows.length} itemAt={(index) => rows[index]} {...{ style, onReading }}>
         {rows.length === 0 && <p class="aside">Waiting for a match…</p>}

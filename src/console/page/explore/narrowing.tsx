@@ -6,6 +6,7 @@ import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { SearchSelection } from "../../../charts/line-selection.js";
 import { parseSearch, withTerm } from "../../../engine/front/search.js";
 import type { Interval } from "../../explore/model.js";
+import { LinkButton } from "../controls.js";
 import { counted, visible } from "../format.js";
 import { rangeParams } from "../time-range.js";
 import { spanOf, timeIn } from "../times.js";
@@ -65,8 +66,6 @@ export const NarrowingBar = ({
     <button type="button" class="link wide-only" onClick={() => zoom(narrowing.interval, { q: narrowing.search.text })}>
       Use as search
     </button>
-    <button type="button" class="link" onClick={() => selectIncident(undefined)}>
-      Show all lines
-    </button>
+    <LinkButton onClick={() => selectIncident(undefined)}>Show all lines</LinkButton>
   </div>
 );

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import type { Coverage } from "../../explore/model.js";
+import { Button } from "../controls.js";
 import { visible } from "../format.js";
 import type { Request } from "../use-stream.js";
 import { gapOf } from "./verdict.js";
@@ -78,9 +79,7 @@ export function Pending({ request, doing }: { readonly request: Request; readonl
   return (
     <div class="empty" role="alert">
       <pre class="problem">{request.error ?? "Stopped."}</pre>
-      <button type="button" class="btn" onClick={request.repeat}>
-        Try again
-      </button>
+      <Button onClick={request.repeat}>Try again</Button>
     </div>
   );
 }

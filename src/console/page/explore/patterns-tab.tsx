@@ -8,6 +8,7 @@ import { percentText } from "../../../analysis/series/phrases.js";
 import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
 import { Sparkline } from "../charts/sparkline.js";
+import { Button } from "../controls.js";
 import { counted, numberOf, visible } from "../format.js";
 import { clockOf } from "../times.js";
 import { useAnswer } from "../use-stream.js";
@@ -57,15 +58,9 @@ function PatternRow({
       {isOpen && first !== null && terms !== undefined && (
         <div class="detail">
           <div class="actions">
-            <button type="button" class="btn" onClick={() => addTerm(terms, narrowing, { tab: undefined })}>
-              Show these lines
-            </button>
-            <button type="button" class="btn" onClick={() => addTerm(`-${terms}`, narrowing)}>
-              Hide this pattern
-            </button>
-            <button type="button" class="btn" onClick={() => openAround({ ...first, timeMs })}>
-              Lines around the first
-            </button>
+            <Button onClick={() => addTerm(terms, narrowing, { tab: undefined })}>Show these lines</Button>
+            <Button onClick={() => addTerm(`-${terms}`, narrowing)}>Hide this pattern</Button>
+            <Button onClick={() => openAround({ ...first, timeMs })}>Lines around the first</Button>
           </div>
           <pre class="code">{visible(first.raw)}</pre>
         </div>

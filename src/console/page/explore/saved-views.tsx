@@ -6,11 +6,12 @@ import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { View } from "../../../job/dashboard.js";
 import type { SavedItem } from "../../dashboards/model.js";
 import { messageOf } from "../api.js";
+import { QuietButton } from "../controls.js";
 import { visible } from "../format.js";
 import { params } from "../location.js";
 import { ModalForm } from "../modal-form.js";
 import { nameFor } from "../names.js";
-import { closePopover, Popover } from "../popover.js";
+import { closePopover, MenuItem, Popover } from "../popover.js";
 import { changeSaved, saved, viewLink } from "../saved.js";
 import { status } from "../status.js";
 import { rangeLabel } from "../time-range.js";
@@ -119,9 +120,9 @@ function ViewItem({ item }: { readonly item: SavedItem<"view"> }): JSX.Element {
         {title}
       </a>
       <small>{visible(changedBy ?? "")}</small>
-      <button type="button" class="btn quiet" aria-label={`Delete ${title}`} onClick={remove}>
+      <QuietButton aria-label={`Delete ${title}`} onClick={remove}>
         ×
-      </button>
+      </QuietButton>
     </li>
   );
 }
@@ -140,17 +141,9 @@ export function SavedViews({ table }: { readonly table: Table }): JSX.Element {
             <ViewItem key={item.definition.name} item={item} />
           ))}
         </ul>
-        <button
-          type="button"
-          class="menu-end"
-          disabled={!table.isCurrent}
-          onClick={({ currentTarget }) => {
-            closePopover(currentTarget);
-            setSaving(true);
-          }}
-        >
+        <MenuItem class="menu-end" disabled={!table.isCurrent} onClick={() => setSaving(true)}>
           Save this view…
-        </button>
+        </MenuItem>
       </Popover>
       {isSaving && table.search && <SaveDialog search={table.search} table={table} onClose={() => setSaving(false)} />}
     </>

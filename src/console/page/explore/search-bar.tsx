@@ -1,9 +1,10 @@
 /** The row of controls: sources, search, time range and Live. */
 
 import type { JSX } from "preact";
+import { Button, Checkbox } from "../controls.js";
 import { counted, visible } from "../format.js";
 import { setParams } from "../location.js";
-import { Popover } from "../popover.js";
+import { MenuLabel, Popover } from "../popover.js";
 import { status } from "../status.js";
 import { TimeRange } from "../time-range.js";
 import { SearchBox } from "./search-box.js";
@@ -17,36 +18,18 @@ const inputName = (input: string): string => visible(input.replace(/:$/, ""));
 function Sources(): JSX.Element {
   const all = status.value.inputs;
   const chosen = view.value.inputs;
-  const toggle = (input: string): void => {
-    const next = chosen.includes(input) ? chosen.filter((other) => other !== input) : [...chosen, input];
+  const choose = (next: readonly string[]): void => {
     setParams({ in: next.length === all.length && all.every((one) => next.includes(one)) ? undefined : next });
   };
+  const isOnly = (input: string): boolean => chosen.length === 1 && chosen.includes(input);
   const names = chosen.map((input) => inputName(input).replace(/.*\/(?=.)/, "")).join(", ");
   const label = chosen.length > MAX_NAMED_INPUTS ? counted(chosen.length, "source") : names;
   return (
-    <Popover
-      class="btn menu"
-      label={
-        <span class="clip">
-          {[
-            <span key="in" class="muted">
-              In{" "}
-            </span>,
-            label,
-          ]}
-        </span>
-      }
-    >
+    <Popover class="btn menu" label={<MenuLabel name="In" value={label} />}>
       {[...new Set([...all, ...chosen])].map((input) => (
-        <label key={input}>
-          <input
-            type="checkbox"
-            checked={chosen.includes(input)}
-            disabled={chosen.length === 1 && chosen.includes(input)}
-            onChange={() => toggle(input)}
-          />
+        <Checkbox key={input} value={input} chosen={chosen} disabled={isOnly(input)} onChange={choose}>
           {inputName(input)}
-        </label>
+        </Checkbox>
       ))}
     </Popover>
   );
@@ -62,9 +45,9 @@ export const SearchBar = ({ result }: { readonly result: SearchResult }): JSX.El
       isIgnored={result.start?.hasTimes === false}
       onChange={setRange}
     />
-    <button type="button" class="btn" role="switch" aria-checked={view.value.isLive} onClick={toggleLive}>
+    <Button role="switch" aria-checked={view.value.isLive} onClick={toggleLive}>
       <i class="switch" />
       Live
-    </button>
+    </Button>
   </div>
 );

@@ -4,6 +4,7 @@ import type { JSX, TargetedKeyboardEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { fieldTerm, parseSearch, phraseTerm } from "../../../engine/front/search.js";
 import type { MistakeEvent } from "../../explore/model.js";
+import { LinkButton, SearchIcon } from "../controls.js";
 import { numberOf, visible } from "../format.js";
 import { Mark } from "./parts.js";
 import type { SearchResult } from "./use-search.js";
@@ -149,9 +150,7 @@ export function SearchBox({ result }: { readonly result: SearchResult }): JSX.El
   return (
     <search class="search-box">
       <div class={`search-field${mistake === undefined ? "" : " has-mistake"}`}>
-        <svg viewBox="0 0 16 16" aria-hidden="true">
-          <path d="M11 11l3 3M12 7A5 5 0 1 1 2 7a5 5 0 0 1 10 0" />
-        </svg>
+        <SearchIcon />
         <div class="ink" ref={ink} aria-hidden="true">
           <Ink text={mistake?.text ?? current} mistake={mistake} />
         </div>
@@ -180,9 +179,9 @@ export function SearchBox({ result }: { readonly result: SearchResult }): JSX.El
         <p class="mistake" role="alert">
           <Mark tone="error" /> {visible(mistake.message)}
           {fixesOf(mistake.text, mistake).map(([label, fixed]) => (
-            <button type="button" key={label} class="link" onClick={() => submit(fixed)}>
+            <LinkButton key={label} onClick={() => submit(fixed)}>
               {label}
-            </button>
+            </LinkButton>
           ))}
         </p>
       )}

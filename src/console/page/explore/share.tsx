@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import type { SearchSelection } from "../../../charts/line-selection.js";
 import { newDraft } from "../alerts/draft.js";
 import { RuleDialog } from "../alerts/rule-dialog.js";
+import { QuietButton } from "../controls.js";
 import { href, params } from "../location.js";
 import { flagsOf, searchCommand } from "../selection-links.js";
 import { commandLine, status } from "../status.js";
@@ -72,14 +73,9 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
   const counts = result.isCounted ? result.counts : undefined;
   const gaps = result.counts && gapOf(result.counts.coverage) ? "1" : undefined;
   const button = (label: string, onClick: (search: SearchSelection) => void, isReady = true): JSX.Element => (
-    <button
-      type="button"
-      class="btn quiet"
-      disabled={search === undefined || !isReady}
-      onClick={() => search && onClick(search)}
-    >
+    <QuietButton disabled={search === undefined || !isReady} onClick={() => search && onClick(search)}>
       {label}
-    </button>
+    </QuietButton>
   );
   const command = commandOf(table, question, gaps !== undefined);
   return (

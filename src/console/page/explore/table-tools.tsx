@@ -2,9 +2,10 @@
 
 import type { JSX } from "preact";
 import { messageOf, request } from "../api.js";
+import { Checkbox, Icon } from "../controls.js";
 import { percent, visible } from "../format.js";
 import { setParams } from "../location.js";
-import { closePopover, Popover } from "../popover.js";
+import { MenuItem, Popover } from "../popover.js";
 import { save } from "../save.js";
 import { toast } from "../toast.js";
 import { absentColumn, labelOf } from "./columns.js";
@@ -17,12 +18,6 @@ const DOWNLOADS = [
   { output: "ndjson", label: "NDJSON", content: "all fields", file: "lines.ndjson" },
   { output: "text", label: "Text", content: "the original lines", file: "lines.log" },
 ] as const;
-
-const Icon = ({ path }: { readonly path: string }): JSX.Element => (
-  <svg class="icon" width="14" height="14" viewBox="0 0 16 16" aria-hidden="true">
-    <path d={path} />
-  </svg>
-);
 
 /** A click sorts by a column, with the largest number or the latest time first. Another click reverses the order. */
 export function TableHead({ sort, style }: { readonly sort: string; readonly style: RowStyle }): JSX.Element {
@@ -60,15 +55,10 @@ export function ColumnsMenu({ table: { columns, available } }: { readonly table:
     <Popover class="btn quiet wide-only" alignsEnd label={label}>
       <p class="menu-title">Columns, and how many of the first lines have them</p>
       {[...available, ...absent].map(({ name, share }) => (
-        <label key={name}>
-          <input
-            type="checkbox"
-            checked={names.includes(name)}
-            onChange={() => choose(names.includes(name) ? names.filter((one) => one !== name) : [...names, name])}
-          />
+        <Checkbox key={name} value={name} chosen={names} onChange={choose}>
           <code class="clip">{visible(labelOf(name))}</code>
           <small>{percent(share)}</small>
-        </label>
+        </Checkbox>
       ))}
       {view.value.columns !== undefined && (
         <button type="button" class="menu-end" onClick={() => choose(undefined)}>
@@ -111,17 +101,13 @@ export function DownloadMenu({ table: { search, isCurrent, sort, columns } }: { 
     <Popover class="btn quiet" alignsEnd label={label}>
       <p class="menu-title">All matching lines, in this order</p>
       {DOWNLOADS.map((choice) => (
-        <button
-          type="button"
+        <MenuItem
           key={choice.output}
           disabled={!isCurrent}
-          onClick={({ currentTarget }) => {
-            closePopover(currentTarget);
-            download(choice).catch((error) => toast(messageOf(error)));
-          }}
+          onClick={() => download(choice).catch((error) => toast(messageOf(error)))}
         >
           {choice.label} <small>{choice.content}</small>
-        </button>
+        </MenuItem>
       ))}
     </Popover>
   );

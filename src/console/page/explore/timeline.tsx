@@ -5,6 +5,7 @@ import type { Incident } from "../../../analysis/series/why-model.js";
 import { omittedNodes } from "../../../analysis/shortfall.js";
 import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
+import { LinkButton } from "../controls.js";
 import { bytes, counted, duration, numberOf, visible } from "../format.js";
 import { setParams } from "../location.js";
 import { MoreNotes } from "../parts.js";
@@ -79,9 +80,7 @@ function CoverageLine({
         )}
         <Mark tone={isRunning ? "busy" : "warn"} />
         <b>{isRunning ? `Reading${read}` : "Not counted"}</b>
-        <button type="button" class="link" onClick={isRunning ? result.stop : result.repeat}>
-          {isRunning ? "Stop" : "Search again"}
-        </button>
+        <LinkButton onClick={isRunning ? result.stop : result.repeat}>{isRunning ? "Stop" : "Search again"}</LinkButton>
       </div>
     );
   }
@@ -164,11 +163,7 @@ export function Timeline({ result, incidents, selection }: TimelineProps): JSX.E
           </span>
         ))}
         <span class="grow" />
-        {unzoomed !== undefined && (
-          <button type="button" class="link" onClick={() => unzoom()}>
-            Zoom out
-          </button>
-        )}
+        {unzoomed !== undefined && <LinkButton onClick={() => unzoom()}>Zoom out</LinkButton>}
         {durations !== undefined && (
           <label class="wide-only" title={durations.withoutErrors ? "Without the requests that failed" : undefined}>
             <input

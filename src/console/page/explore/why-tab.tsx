@@ -19,6 +19,7 @@ import type { SearchSelection } from "../../../charts/line-selection.js";
 import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Counts, Interval } from "../../explore/model.js";
+import { Button, LinkButton, PrimaryButton } from "../controls.js";
 import { counted, visible } from "../format.js";
 import { clockOf, isoOf, spanOf, zoneOption } from "../times.js";
 import { useAnswer } from "../use-stream.js";
@@ -186,9 +187,7 @@ function Differences({ result, focus }: { readonly result: Result; readonly focu
       </ul>
       <p class="remarks">
         {shown.length < all.length && (
-          <button type="button" class="link" onClick={() => setShowsAll(true)}>
-            {all.length - shown.length} more
-          </button>
+          <LinkButton onClick={() => setShowsAll(true)}>{all.length - shown.length} more</LinkButton>
         )}
         {notDifferent.length > 0 && (
           <span>{[<b key="label">Not different: </b>, visible(notDifferent.join(", "))]}</span>
@@ -249,14 +248,12 @@ function NextSteps({ result, lines }: { readonly result: Result; readonly lines:
   return (
     <>
       {clue !== undefined && (
-        <button type="button" class="btn primary" onClick={() => openStep(clue)}>
+        <PrimaryButton onClick={() => openStep(clue)}>
           Show {clue.node ?? "the lines"} at {minuteOf(clue.time)}
-        </button>
+        </PrimaryButton>
       )}
       {window !== null && lines !== undefined && (
-        <button type="button" class="btn" onClick={() => showLines(window.from, window.until)}>
-          Show these {lines.noun}
-        </button>
+        <Button onClick={() => showLines(window.from, window.until)}>Show these {lines.noun}</Button>
       )}
     </>
   );
@@ -276,9 +273,7 @@ export function WhyTab({ question: { focus, interval, incident, body }, spikes, 
     newLines.value = new Set(result?.justBefore.flatMap(keysOf));
   }, [result]);
   const select = (label: string, chosen: Interval, chosenFocus?: Focus): JSX.Element => (
-    <button type="button" class="link" onClick={() => go({ select: intervalText(chosen), focus: chosenFocus })}>
-      {label}
-    </button>
+    <LinkButton onClick={() => go({ select: intervalText(chosen), focus: chosenFocus })}>{label}</LinkButton>
   );
   const other = spikes.find(
     (spike) => incident === undefined && spike.focus !== focus && spike.interval.sinceMs !== interval?.sinceMs,

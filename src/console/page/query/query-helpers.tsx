@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent } from "../../../service/operations/query.js";
+import { QuietButton } from "../controls.js";
 import { visible } from "../format.js";
 import { readHistory } from "./history.js";
 
@@ -74,9 +75,9 @@ export function QueryHelpers({ fields, onInsert, onChoose }: Props): JSX.Element
     <section class="card query-helpers" aria-label="Fields, examples and history">
       <div class="page-tools">
         {TABS.map((name) => (
-          <button key={name} type="button" class="btn quiet" aria-pressed={name === tab} onClick={() => setTab(name)}>
+          <QuietButton key={name} aria-pressed={name === tab} onClick={() => setTab(name)}>
             {name}
-          </button>
+          </QuietButton>
         ))}
       </div>
       {items[tab].length === 0 && <p class="page-empty">Nothing yet.</p>}

@@ -5,10 +5,11 @@ import { useEffect, useRef } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent, QueryEvent } from "../../../service/operations/query.js";
 import { JobRows } from "../cluster/jobs-page.js";
+import { PrimaryButton, QuietButton } from "../controls.js";
 import { readDraft, writeDraft } from "../drafts.js";
 import { visible } from "../format.js";
 import { params, setParams } from "../location.js";
-import { Button, Meter, Problem, ProgressText, SelectionControls, selection } from "../parts.js";
+import { Meter, Problem, ProgressText, SelectionControls, selection } from "../parts.js";
 import { type Streamed, useEvents } from "../use-stream.js";
 import { remember } from "./history.js";
 import { EXAMPLES, QueryHelpers } from "./query-helpers.js";
@@ -51,9 +52,7 @@ export function QueryPage(): JSX.Element {
       <div class="card query-input">
         <div class="query-editor" ref={parent} />
         <div class="page-tools">
-          <Button kind="primary" onClick={() => run()}>
-            Run
-          </Button>
+          <PrimaryButton onClick={() => run()}>Run</PrimaryButton>
           <kbd class="wide-only">Ctrl ⏎</kbd>
           <span class="grow muted">{params.value.has("zone") && visible(`Runs in ${params.value.get("zone")}`)}</span>
           <SelectionControls />
@@ -121,7 +120,7 @@ function Running({ query, onCancel }: { readonly query: Streamed<QueryEvent>; on
         <Meter share={doneBytes / (totalBytes || 1)} />
         <div class="job-line">
           <ProgressText doneBytes={doneBytes} totalBytes={totalBytes} elapsedMs={query.elapsedMs} />
-          <Button onClick={onCancel}>Cancel</Button>
+          <QuietButton onClick={onCancel}>Cancel</QuietButton>
         </div>
       </div>
       {job !== undefined && doneBytes > 0 && query.elapsedMs > 1_000 && <JobRows id={job.id} />}

@@ -12,11 +12,12 @@ import { messageOf, request } from "../api.js";
 import { type ChartContext, KIND_NAMES } from "../charts/chart-context.js";
 import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
 import { CompareMenu, comparedShift } from "../charts/time-controls.js";
+import { QuietButton } from "../controls.js";
 import { AddButton } from "../dashboards/add-dialog.js";
 import { Choice, Mark } from "../explore/parts.js";
 import { bytes, counted, duration } from "../format.js";
 import { href, params, setParams } from "../location.js";
-import { Button, Caveats, selectionWords } from "../parts.js";
+import { Caveats, selectionWords } from "../parts.js";
 import { ResultTable } from "../result-table.js";
 import { save } from "../save.js";
 import { commandLine } from "../status.js";
@@ -46,8 +47,8 @@ export function ShareQuery({ sql, outcome }: ResultProps): JSX.Element {
   const command = commandLine(["query", sql.replace(/^-/, " -"), ...selectionWords(fixedOptions(outcome))], inputs);
   return (
     <div class="share-buttons">
-      <Button onClick={() => copy(link, "Link")}>Copy link</Button>
-      <Button onClick={() => copy(command, "Command")}>Copy command</Button>
+      <QuietButton onClick={() => copy(link, "Link")}>Copy link</QuietButton>
+      <QuietButton onClick={() => copy(command, "Command")}>Copy command</QuietButton>
     </div>
   );
 }
@@ -143,7 +144,9 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
         )}
         {kind !== "table" && canCompare && <CompareMenu />}
         <span class="grow muted">{noChart && `No chart: ${noChart}.`}</span>
-        <Button onClick={() => void download().catch((error) => toast(messageOf(error)))}>Download CSV</Button>
+        <QuietButton onClick={() => void download().catch((error) => toast(messageOf(error)))}>
+          Download CSV
+        </QuietButton>
         <AlertLink class="btn quiet" sql={sql} inputs={inputs} />
         <AddButton panel={panelOf(charts[0]?.title, kind === asked ? kind : undefined)} inputs={inputs} />
       </div>
