@@ -12,7 +12,7 @@ interface ConflictProps {
 }
 
 export const ConflictChoice = ({ conflicts, changedBy, onChoose }: ConflictProps): JSX.Element => (
-  <div class="conflicts" role="alert">
+  <div class="conflicts stack" role="alert">
     <p>
       <b>Not saved.</b> {visible(changedBy ?? "Someone else")} changed the same thing in the meantime. All other changes
       of both versions are kept.
@@ -28,7 +28,7 @@ export const ConflictChoice = ({ conflicts, changedBy, onChoose }: ConflictProps
         </dl>
       </div>
     ))}
-    <p class="conflict-buttons">
+    <p class="actions">
       <Button onClick={() => onChoose("mine")}>Keep mine</Button>
       <Button onClick={() => onChoose("theirs")}>Keep theirs</Button>
     </p>

@@ -84,6 +84,7 @@ export function ModalForm({
       aria-labelledby={titleId}
     >
       <form
+        class="stack"
         ref={form}
         aria-busy={isBusy}
         onInput={({ currentTarget }) => onInput?.(new FormData(currentTarget))}
@@ -96,7 +97,7 @@ export function ModalForm({
         {children}
         <Problem text={problem} />
         {conflicts && <ConflictChoice {...conflicts} onChoose={(side) => void submit(side)} />}
-        <footer>
+        <footer class="actions">
           <QuietButton onClick={() => dialog.current?.close()}>{action === undefined ? "Close" : "Cancel"}</QuietButton>
           {buttons}
           {action !== undefined && (

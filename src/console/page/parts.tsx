@@ -79,7 +79,7 @@ export function WrappingGrid(
 }
 
 export const CommandBox = ({ command }: { readonly command: string }): JSX.Element => (
-  <div class="command-box">
+  <div class="command-box inline">
     <code>{command}</code>
     <QuietButton onClick={() => copy(command, "Command")}>Copy</QuietButton>
   </div>

@@ -58,7 +58,7 @@ export function Popover({ label, class: summaryClass, children, alignsEnd }: Pop
   return (
     <details class={alignsEnd ? "popover aligns-end" : "popover"} ref={details} onToggle={keepInWindow}>
       <summary class={summaryClass}>{label}</summary>
-      <div class="popup">{children}</div>
+      <div class="popup floating">{children}</div>
     </details>
   );
 }

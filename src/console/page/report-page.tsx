@@ -45,8 +45,8 @@ export function ReportPage(): JSX.Element {
     location.hash = linkOf({ sql, inputs: selected.inputs, since, until }, { access: "1", gaps });
   };
   return (
-    <div class="report-page">
-      <div class="page-tools">
+    <div class="report-page column">
+      <div class="page-tools actions">
         <h1 class="grow">Report</h1>
         <SelectionControls />
         {events.report !== undefined && <SaveButton selected={selected} shown={events.report} />}

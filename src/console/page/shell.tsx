@@ -56,7 +56,7 @@ function Frame(): JSX.Element {
   return (
     <div class="console">
       <Rail pages={pages} current={page} />
-      <main>
+      <main class="column">
         <Band />
         <BusyBand />
         {hasStatus.value && page !== undefined && (
@@ -86,7 +86,7 @@ function Rail({
   };
   const { cluster, inputs } = status.value;
   return (
-    <nav class="rail" aria-label="Pages">
+    <nav class="rail column" aria-label="Pages">
       <Logo />
       <ul>
         {pages.map((page) => (
@@ -101,7 +101,7 @@ function Rail({
       </ul>
       <SavedLinks />
       {hasStatus.value && (
-        <p class="rail-foot">
+        <p class="rail-foot caption">
           {cluster === undefined ? "Reading" : "Connected to"} <b>{cluster?.node ?? inputs.join(", ")}</b>
           <button type="button" title="Switch between UTC and local time" onClick={() => switchZone()}>
             Times are in {zoneName()}.
@@ -128,7 +128,7 @@ function SavedLinks(): JSX.Element | null {
   if (links.length === 0) return null;
   return (
     <section class="rail-saved" aria-label="Saved">
-      <p>Saved</p>
+      <p class="caption">Saved</p>
       {links.slice(0, MAX_SAVED_LINKS).map(({ name, title, link, icon }) => (
         <a key={icon + name} href={link}>
           <Icon path={icon} />
@@ -142,7 +142,7 @@ function SavedLinks(): JSX.Element | null {
 function BusyBand(): JSX.Element | null {
   if (refusedRequests.value === 0 || connection.value === "lost") return null;
   return (
-    <p class="band warn" role="status">
+    <p class="band inline warn" role="status">
       <span>
         <b>{status.value.isLocal ? "The console" : "The cluster"} is busy.</b> This page keeps its last result, and
         tries again automatically.
@@ -156,7 +156,7 @@ function Band(): JSX.Element | null {
   const { tone, headline, impact } = health.value;
   if (connection.value === "lost") {
     return (
-      <p class="band warn" role="alert">
+      <p class="band inline warn" role="alert">
         <span>
           <b>logmr ui is not responding.</b> This page may be out of date. It reconnects automatically.
         </span>
@@ -166,7 +166,7 @@ function Band(): JSX.Element | null {
   const moved = cluster?.lostNode !== undefined && `The console has moved from ${cluster.lostNode} to ${cluster.node}.`;
   if (tone === "good" || pageName.value === "overview") return null;
   return (
-    <p class={`band ${tone}`} role="alert">
+    <p class={`band inline ${tone}`} role="alert">
       <span>
         <b>{headline}</b> {impact} {moved}
       </span>

@@ -135,7 +135,7 @@ export function Account(): JSX.Element | null {
   const { person } = status.value;
   if (token.value === null) return null;
   return (
-    <p class="rail-foot account" title={person && `Signed in until ${stampOf(person.expiresMs)}`}>
+    <p class="rail-foot caption account" title={person && `Signed in until ${stampOf(person.expiresMs)}`}>
       {person && <b>{person.name}</b>}
       {person && <span>{person.rights}</span>}
       <button type="button" onClick={signOut}>

@@ -24,7 +24,7 @@ export function AlertsPage(): JSX.Element {
   const { value, error } = rules.value;
   const sorted = (value ?? []).toSorted((left, right) => urgencyOf(left) - urgencyOf(right));
   return (
-    <div class="page">
+    <div class="page stack">
       {error === undefined && sorted.length > 0 ? (
         <div class="alert-top">
           <Summary sorted={sorted} />

@@ -57,7 +57,7 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
   const labeled = alerts.filter(({ labels }) => Object.keys(labels).length > 0);
   return (
     <div class="alert-details">
-      <div>
+      <div class="stack">
         {[reason, note].map(
           (text) =>
             text !== null && (
@@ -112,10 +112,10 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
           </span>
         </p>
       </div>
-      <div>
+      <div class="stack">
         <h2>Rule</h2>
         <pre class="code">{rule.yaml}</pre>
-        <p class="alert-actions">
+        <p class="actions">
           {link !== undefined && (
             <a class="btn" href={link}>
               Show the lines

@@ -15,10 +15,10 @@ export function SilenceList({ rules }: { readonly rules: readonly ListedRule[] }
     <section class="card silence-list" aria-label="Silences">
       <h2>Silences</h2>
       {all.map(({ name, id, labels, from, until, by, comment }) => (
-        <div key={`${name} ${id}`}>
+        <div key={`${name} ${id}`} class="inline">
           <p class="grow">
             <b>{name}</b> {visible(scopeText(labels))}
-            <small class="muted">
+            <small>
               {clock(from)} to {clock(until)}
               {by && ` by ${visible(by)}`}
               {comment && `: “${visible(comment)}”`}

@@ -52,7 +52,7 @@ export function Stat({ chart: { unit, span }, context, figure, isLowerBound = fa
   const sign = isLowerBound ? "≥ " : "";
   const period = span === null ? "" : spanOf(span, context.range);
   return (
-    <div class="stat-figure">
+    <div class="stat-figure inline">
       <div>
         <p>
           <a href={linesLink(context, filter, span)} title={period && `From ${period}`}>

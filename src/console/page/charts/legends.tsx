@@ -62,7 +62,7 @@ export function KeysRow({ children, ...legend }: LegendProps & { readonly childr
   const place = isLong ? -1 : cursorPlace(legend.chart);
   const shared = sharedPathLength(all.flatMap(({ name, color }) => (color === "rest" ? [] : name)));
   return (
-    <div class={isLong ? "keys-row is-long" : "keys-row"}>
+    <div class={`keys-row inline caption${isLong ? " is-long" : ""}`}>
       {all.map((series) => (
         <Toggle key={series.name} {...legend} series={series}>
           <span class="clip">
@@ -104,7 +104,7 @@ export function SeriesTable({
     return (
       <tr key={series.name}>
         <th scope="row">
-          <div>
+          <div class="inline">
             <Toggle {...legend} series={series}>
               <span class="clip">{visible(series.name)}</span>
             </Toggle>

@@ -59,7 +59,11 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
   const isSameDay = earlierMs !== undefined && !isLong(span) && dayOf(earlierMs) === dayOf(interval.sinceMs);
   const why = { tab: "why", select: `${isoOf(interval.sinceMs)}/${isoOf(interval.untilMs)}` };
   return (
-    <div class={isPinned ? "readings is-pinned" : "readings"} ref={box} style={{ top: `${margin.top + 4}px` }}>
+    <div
+      class={isPinned ? "readings floating is-pinned" : "readings floating"}
+      ref={box}
+      style={{ top: `${margin.top + 4}px` }}
+    >
       <p class="reading">
         <b>{intervalText(drawing, place)}</b>
         {earlierMs !== undefined && <span class="earlier">{isSameDay ? "Earlier" : dayOf(earlierMs)}</span>}

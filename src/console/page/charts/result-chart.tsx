@@ -33,8 +33,8 @@ function OverTime({ chart, context }: Props<TimeChart>): JSX.Element {
   const intro = rest.isSummed ? "The others are" : `Not drawn, at most ${valueText(rest.peak, unit)}:`;
   const isCompared = series.some(({ earlier }) => earlier !== null);
   return (
-    <figure>
-      <figcaption>
+    <figure class="column">
+      <figcaption class="caption">
         <b>{visible(title)}</b>
         <span class="grow">per {widthText(chart.width)}</span>
         {context.shiftMs !== undefined && (
@@ -71,8 +71,8 @@ function MoreSeries({ total, usual }: Readonly<Record<"total" | "usual", number>
 function ByLabel({ chart, context }: Props<FigureChart>): JSX.Element {
   const { kind, title, figures, totalFigures } = chart;
   return (
-    <figure>
-      <figcaption>
+    <figure class="column">
+      <figcaption class="caption">
         <b>{visible(title)}</b>
         {figures.length < totalFigures && `${figures.length} of ${count(totalFigures)}`}
       </figcaption>

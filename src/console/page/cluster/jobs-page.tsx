@@ -58,7 +58,7 @@ function argumentsOf({ selection = {}, format }: JobStatus): string {
 export function JobsPage(): JSX.Element {
   const jobs = useJobs();
   return (
-    <div class="page">
+    <div class="page stack">
       <h1>Jobs</h1>
       <RunningJobs {...jobs} />
       <FinishedJobs jobs={jobs.value?.filter(({ state }) => state !== "RUNNING") ?? []} />
@@ -98,10 +98,10 @@ function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
     setConfirming(!isConfirming);
   };
   return (
-    <div class="job">
-      <p class="mono job-sql">{title ?? sql}</p>
+    <div class="job stack">
+      <p class="mono job-sql clip">{title ?? sql}</p>
       <Meter share={bytesDone / (bytesTotal || 1)} isStalled={isWaiting(job)} />
-      <div class="job-line">
+      <div class="job-line actions">
         {isWaiting(job) ? (
           <span>
             <b class="warn">Waiting for {absentNodes}.</b> {bytes(bytesDone)} of {bytes(bytesTotal)} read.
@@ -148,7 +148,7 @@ export function JobRows({ id }: { readonly id: string }): JSX.Element {
   if (value === undefined) return <p class="page-empty">{error ?? "Loading…"}</p>;
   const { state, missing } = value.status;
   return (
-    <div>
+    <div class="stack">
       {state === "RUNNING" && <p class="page-empty">Preview: {coverageText(value.status)}. Counts will grow.</p>}
       <Caveats missing={state === "INCOMPLETE" ? listed(missing) : undefined} noteLines={value.noteLines} />
       <ResultTable table={{ ...value, rows: value.rows.slice(0, PREVIEW_ROWS) }} />
@@ -161,7 +161,7 @@ function JobDetails({ job }: { readonly job: JobStatus }): JSX.Element {
   return (
     <div class="job-details">
       {state === "FAILED" || state === "CANCELLED" ? <p>{error ?? "There is no result."}</p> : <JobRows id={id} />}
-      <div>
+      <div class="stack">
         {nodeProgress.map(({ node, bytesDone, bytesTotal }) => (
           <div key={node} class="job-node">
             {node} <Meter share={bytesDone / (bytesTotal || 1)} />
@@ -211,7 +211,7 @@ function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.El
                   <td class="wide">
                     <button
                       type="button"
-                      class="mono job-sql"
+                      class="mono job-sql clip"
                       aria-expanded={isOpen}
                       onClick={() => setOpenId(isOpen ? "" : job.id)}
                     >
@@ -238,7 +238,7 @@ function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.El
         </tbody>
       </WrappingGrid>
       {jobs.length > limit && (
-        <p class="page-tools">
+        <p class="page-tools actions">
           <QuietButton onClick={() => setLimit(limit * 4)}>Show older jobs</QuietButton>
         </p>
       )}

@@ -28,17 +28,17 @@ export function OverviewPage(): JSX.Element {
   const { problems, sources = [] } = checked.value ?? {};
   const isNew = tone === "good" && problems?.length === 0 && sourceNames(members).length === 0;
   return (
-    <div class="page">
+    <div class="page stack">
       <div class="overview-top">
         {isNew ? <FirstSteps /> : <Findings {...checked} />}
         <Changes />
       </div>
       <div class="overview-cards">
-        <div>
+        <div class="stack">
           <Nodes problems={problems ?? []} />
           {sources.length > 0 && <KeptLogs sources={sources} />}
         </div>
-        <div>
+        <div class="stack">
           <RunningJobs {...jobs} />
           {!isNew && (members.length > MAX_LISTED_MEMBERS ? <SourceCounts /> : <Holdings files={files} />)}
         </div>

@@ -28,7 +28,7 @@ export function SourcesPage(): JSX.Element {
   const { inputs, isLocal } = status.value;
   const sources = isLocal ? inputs : [...new Set(inputs.map((input) => input.replace(/:.*/s, ":")))];
   return (
-    <div class="page">
+    <div class="page stack">
       <h1>Sources</h1>
       <Problem text={error} />
       <Caveats noteLines={{ shown: value?.notes ?? [], more: [] }} />
@@ -75,7 +75,7 @@ function Source({ name, files }: { readonly name: string; readonly files: readon
   const rows = groupByLog(files, ({ input, log }) => ({ name: input, log: isByFile ? input : log }));
   return (
     <Card title={title} note={summaryOf(files)}>
-      <p class="page-tools">
+      <p class="page-tools actions">
         <Links inputs={isLocal ? [name] : inputs.filter((input) => input.startsWith(name))} label={title} />
         {(isByFile || rows.length < files.length) && (
           <QuietButton onClick={() => setByFile(!isByFile)}>
@@ -90,7 +90,7 @@ function Source({ name, files }: { readonly name: string; readonly files: readon
       </p>
       {rows.length > 0 && <Logs label={`Files of ${title}`} rows={rows.slice(0, limit)} />}
       {rows.length > limit && (
-        <p class="page-tools">
+        <p class="page-tools actions">
           <QuietButton onClick={() => setLimit(limit * 4)}>
             Show more ({count(rows.length - limit)} remaining)
           </QuietButton>

@@ -28,7 +28,7 @@ export function DashboardList({ title, list, onNew }: ListProps): JSX.Element {
   );
   const { dashboards = [], automatic = [] } = list ?? {};
   return (
-    <Popover class="dashboard-title" label={<h1 class="clip">{visible(title)}</h1>}>
+    <Popover class="dashboard-title inline" label={<h1 class="clip">{visible(title)}</h1>}>
       {dashboards.length > 0 && <p>Saved</p>}
       {dashboards.map(({ definition, changedBy }) =>
         link(dashboardLink({ name: definition.name }), titleOf(definition), changedBy),

@@ -43,8 +43,8 @@ export function DashboardsPage(): JSX.Element {
     <div class="explore dashboard">
       {shown === undefined ? (
         <>
-          <div class="headline">{menu("Dashboards")}</div>
-          <div class="dashboard-body">
+          <div class="headline actions">{menu("Dashboards")}</div>
+          <div class="dashboard-body stack">
             <Problem text={list?.problem ?? problem} />
             {problem === undefined && <p class="aside">Loading…</p>}
           </div>
@@ -80,23 +80,23 @@ function Board({ shown, selected, menu, onDialog }: BoardProps): JSX.Element {
   const hasDraft = stored !== undefined && readDraft(yamlDraftKey(dashboard.name)) !== undefined;
   return (
     <>
-      <div class="headline">
+      <div class="headline actions">
         {menu}
         {stored === undefined && <span class="pill">Automatic</span>}
         <Freshness loaded={loaded} />
       </div>
       <Actions {...{ shown, loaded, onDialog }} />
       <DashboardBar dashboard={dashboard} loaded={loaded} />
-      <div class="dashboard-body" aria-busy={isSaving}>
+      <div class="dashboard-body stack" aria-busy={isSaving}>
         <Problem text={loaded.error ?? selected.list?.problem ?? undefined} />
         {notice}
         {selected.isDeleted && (
-          <p class="card dashboard-notice" role="alert">
+          <p class="card dashboard-notice inline" role="alert">
             Someone has deleted this dashboard. Your unsaved YAML is still here.
           </p>
         )}
         {hasDraft && !showsYaml && (
-          <p class="card dashboard-notice">
+          <p class="card dashboard-notice inline">
             You have unsaved changes to the YAML.
             <QuietButton onClick={() => setParams({ yaml: "1" })}>Continue editing</QuietButton>
           </p>

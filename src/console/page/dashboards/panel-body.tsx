@@ -60,7 +60,7 @@ function OverTime({ chart, context, event, title }: ChartProps<TimeChart>): JSX.
       <TimePlot chart={chart} context={context} hidden={hiding.hidden} title={title} />
       <KeysRow chart={chart} hiding={hiding}>
         {!rest.isSummed && rest.names.length > 0 && (
-          <Popover class="link" alignsEnd label={`${count(rest.names.length)} more`}>
+          <Popover class="link inline" alignsEnd label={`${count(rest.names.length)} more`}>
             <p>Not drawn, at most {valueText(rest.peak, unit)}:</p>
             <ul>
               {rest.names.slice(0, MAX_NAMED_REST).map((name) => (

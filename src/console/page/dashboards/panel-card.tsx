@@ -105,7 +105,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
   return (
     <>
       {/* biome-ignore lint/a11y/noStaticElementInteractions: the menu moves a panel without dragging */}
-      <header draggable={onDragStart !== undefined} onDragStart={onDragStart}>
+      <header class="inline caption" draggable={onDragStart !== undefined} onDragStart={onDragStart}>
         <h2 class="clip" title={title}>
           {title}
         </h2>
@@ -142,7 +142,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
         </Popover>
       </header>
       {event?.ignoredFields.map((field) => (
-        <p key={field} class="panel-remark">
+        <p key={field} class="panel-remark caption">
           Not filtered by {visible(field)}, because these logs lack that field.
         </p>
       ))}
@@ -159,7 +159,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
 }
 
 const WithoutResult = ({ panel: { text } }: { readonly panel: Panel }): JSX.Element =>
-  text === undefined ? <p class="panel-empty">Loading…</p> : <PanelText text={text} />;
+  text === undefined ? <p class="panel-empty muted">Loading…</p> : <PanelText text={text} />;
 
 /** The notes that a command would print, and the mark of a panel that lacks some logs. */
 function Caveats({ event }: { readonly event: PanelEvent }): JSX.Element | null {
@@ -194,12 +194,13 @@ function Content({ panel, built: { kind, charts, problem }, showsRows, ...props 
     event.shape.labels.length === 0 &&
     first !== undefined &&
     event.shape.measurements.every((one) => one.isZeroIfMissing);
-  if (event.table.rows.length === 0 && !hasZeros) return <p class="panel-empty">No lines match in this time range.</p>;
+  if (event.table.rows.length === 0 && !hasZeros)
+    return <p class="panel-empty muted">No lines match in this time range.</p>;
   if (showsRows || kind === "table") {
     return (
       <>
         {panel.chart !== undefined && panel.chart !== "table" && problem && (
-          <p class="panel-remark">No chart: {problem}.</p>
+          <p class="panel-remark caption">No chart: {problem}.</p>
         )}
         <RowsTable table={event.table} top={showsRows ? 1000 : (panel.top ?? DEFAULT_ROWS)} title={title} />
       </>
@@ -208,8 +209,8 @@ function Content({ panel, built: { kind, charts, problem }, showsRows, ...props 
   if (isCountTable(panel) && first !== undefined && !isTimeChart(first))
     return <CountTable chart={first} by={panel.by ?? ""} {...props} />;
   const drawn = charts.map((chart) => (
-    <div class="panel-chart" key={chart.title}>
-      {charts.length > 1 && chart.kind !== "stat" && <p class="panel-remark">{visible(chart.title)}</p>}
+    <div class="panel-chart column" key={chart.title}>
+      {charts.length > 1 && chart.kind !== "stat" && <p class="panel-remark caption">{visible(chart.title)}</p>}
       <PanelChart chart={chart} {...props} title={charts.length > 1 ? chart.title : title} />
     </div>
   ));

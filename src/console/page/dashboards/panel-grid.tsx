@@ -137,7 +137,7 @@ export function PanelGrid({ panels, loaded, editing, onVisible }: GridProps): JS
     return (
       <section
         key={panel.id}
-        class={`card panel is-${panel.chart ?? "chart"}${isTarget ? " is-target" : ""}`}
+        class={`card panel column is-${panel.chart ?? "chart"}${isTarget ? " is-target" : ""}`}
         style={{ "--width": width }}
         aria-label={visible(panel.title)}
         aria-busy={!isCurrent}

@@ -35,7 +35,7 @@ export function useLayout(dashboard: Dashboard): Layout {
       await editDashboard({ base, definition }, choice);
       if (undoable === undefined || choice?.side === "theirs") return;
       setNotice(
-        <p class="card dashboard-notice" role="alert">
+        <p class="card dashboard-notice inline" role="alert">
           {visible(undoable)}
           <QuietButton onClick={() => void save(after, before)}>Undo</QuietButton>
         </p>,

@@ -74,7 +74,7 @@ export function YamlView({ stored, file }: YamlViewProps): JSX.Element {
           onInput={({ currentTarget }) => setDraft({ text: currentTarget.value, base })}
         />
       </div>
-      <div class="card yaml-actions">
+      <div class="card yaml-actions stack">
         {changeText(stored) !== "" && <b>Changed{visible(changeText(stored))}</b>}
         <p class="muted">
           {file === null ? "Every node has a copy." : `It is stored in ${visible(file)}.`} To keep this dashboard in

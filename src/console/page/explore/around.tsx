@@ -80,8 +80,8 @@ export function Around({ anchor, style, paths }: AroundProps): JSX.Element {
   };
   const originMs = trace === undefined ? undefined : (lines[0]?.timeMs ?? undefined);
   return (
-    <div class="pane around">
-      <div class="subhead">
+    <div class="pane column around">
+      <div class="subhead actions">
         <button type="button" class="btn" ref={back} onClick={() => go({})}>
           ← Back
         </button>

@@ -60,7 +60,7 @@ export function ChartTab({ result, table }: { readonly result: SearchResult; rea
   const choose = (name: string) => (value: string) => setParams({ [name]: value });
   return (
     <>
-      <div class="subhead chart-menus">
+      <div class="subhead actions chart-menus">
         <Select label="Show" value={aggregate} options={Object.entries(AGGREGATES)} onChange={choose("show")} />
         {aggregate !== "count" && (
           <Select label="Of" value={field} options={optionsOf(fields)} onChange={choose("of")} />
@@ -118,7 +118,7 @@ function Drawn({ sql, search: { text, ...selection } }: DrawnProps): JSX.Element
     markers: [],
   };
   return (
-    <div class="query-charts">
+    <div class="query-charts column">
       <Caveats missing={outcome.missing} noteLines={outcome.noteLines} />
       {built.problem !== undefined && <p class="aside">No chart: {built.problem}.</p>}
       {context && built.charts.map((chart) => <ResultChart key={chart.title} chart={chart} context={context} />)}

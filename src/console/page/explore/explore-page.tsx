@@ -42,7 +42,7 @@ function Tabs({ table, showsFacets, onFacets }: TabsProps): JSX.Element {
   const { tab, isRaw, wraps, isLive } = view.value;
   const set = (name: string, isOn: boolean): void => setParams({ [name]: isOn ? "1" : undefined }, { replace: true });
   return (
-    <div class="tabs">
+    <div class="tabs inline">
       {(Object.keys(TABS) as Tab[]).map((key) => (
         <button type="button" class="tab" key={key} aria-current={key === tab} onClick={() => openTab(key)}>
           {TABS[key]}
@@ -130,7 +130,11 @@ function Panes({ result, spikes, question, table, narrowing, nameOfFile }: Panes
   };
   return (
     <div class="panes">
-      <div class={`pane${result.isCurrent ? "" : " is-stale"}`} inert={anchor !== undefined} onFocusIn={onFocusIn}>
+      <div
+        class={`pane column${result.isCurrent ? "" : " is-stale"}`}
+        inert={anchor !== undefined}
+        onFocusIn={onFocusIn}
+      >
         {content()}
       </div>
       {anchor !== undefined && <Around key={keyOf(anchor) + trace} {...{ anchor, style }} paths={start?.paths ?? []} />}
@@ -179,7 +183,7 @@ export function ExplorePage(): JSX.Element {
   const marked = question === undefined ? selected && range && intervalIn(range, selected) : question.interval;
   return (
     <div class={`explore${showsFacets ? " shows-facets" : ""}`} data-phase={result.phase}>
-      <div class="headline" aria-live="polite">
+      <div class="headline actions" aria-live="polite">
         <h1>
           <Mark tone={tone} />
           <span class="clip">{visible(title)}</span>
@@ -202,7 +206,7 @@ export function ExplorePage(): JSX.Element {
       </div>
       <Timeline result={result} incidents={incidents.list} selection={marked} />
       <Facets result={result} />
-      <section class="card results" aria-label="Results">
+      <section class="card results column" aria-label="Results">
         <Tabs table={table} showsFacets={showsFacets} onFacets={() => setShowsFacets(!showsFacets)} />
         {isList && narrowing !== undefined && <NarrowingBar narrowing={narrowing} total={table.first?.total} />}
         {isList && selected?.search === null && (

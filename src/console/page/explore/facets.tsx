@@ -71,7 +71,7 @@ function FacetView({
         <i class="share" style={{ width: `${(100 * lines) / (values[0]?.lines ?? 1)}%` }} />
         <button
           type="button"
-          class="value"
+          class="value inline"
           title={visible(term)}
           aria-pressed={isExcluded === false}
           onClick={() => toggleValue(term, isExcluded === true)}
@@ -100,7 +100,7 @@ function FacetView({
   });
   return (
     <details class="facet" open data-column={column}>
-      <summary>
+      <summary class="inline">
         <b class="clip">{name}</b> <span class="muted">{numberOf(distinct)}</span>
       </summary>
       <ul>{rows}</ul>
@@ -140,7 +140,7 @@ export function Facets({ result }: { readonly result: SearchResult }): JSX.Eleme
     .sort((left, right) => Number(isFirst(right)) - Number(isFirst(left)));
   return (
     <section class={`card facets${result.isCounted ? "" : " is-stale"}`} id="facets" aria-label="Fields">
-      <p class="facets-head" aria-hidden="true">
+      <p class="facets-head caption" aria-hidden="true">
         <span class="grow">Fields</span>
         <span>errors</span>
         <span class="lines">lines</span>

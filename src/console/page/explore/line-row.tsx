@@ -136,7 +136,7 @@ export function LineRow({ line, isOpen, tabIndex, onClick, ...style }: RowProps)
     <button type="button" class={`row is-${level}`} aria-expanded={isOpen} tabIndex={tabIndex} onClick={onClick}>
       {style.columns === undefined ? <Origin {...{ line, style }} /> : <Cells {...{ line, style }} />}
       {newLines.value.has(keyOf(line)) && <span class="pill">new</span>}
-      <span class="text">{text}</span>
+      <span class="text clip">{text}</span>
       {folded > 0 && <span class="folded">+{counted(folded, "line")}</span>}
     </button>
   );
@@ -153,7 +153,7 @@ export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
 
   const everywhere = status.value.isLocal ? "in all files" : "on all nodes";
   return (
-    <div class="detail">
+    <div class="detail stack">
       <div class="actions">
         <Button onClick={() => openAround(line)}>Lines around this</Button>
         {traceId !== null && (

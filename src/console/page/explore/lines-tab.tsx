@@ -146,7 +146,7 @@ export function LinesTab({ result, table, style: listStyle }: LinesProps): JSX.E
   const width = style.columns.reduce((sum, column) => sum + column.width + 2, MIN_OTHER_WIDTH + (nodeWidth ?? 0));
   return (
     <div class="table">
-      <div style={{ "--table-width": `${width}ch` }}>
+      <div class="column" style={{ "--table-width": `${width}ch` }}>
         <TableHead {...{ sort, style }} />
         {first === undefined ? (
           <Pending request={request} doing={sort === NEWEST_FIRST ? "Searching" : "Sorting all matches"} />

@@ -67,7 +67,7 @@ export function LiveTab({
   const onReading = (isReading: boolean): void => setPaused(isReading ? feed : undefined);
   return (
     <>
-      <p class="subhead">
+      <p class="subhead actions">
         <Mark tone={paused === undefined ? "good" : "warn"} />
         <b>{paused === undefined ? "Live" : "Paused"}</b>
         <span class="muted">

@@ -58,7 +58,7 @@ export const NarrowingBar = ({
   readonly narrowing: Narrowing;
   readonly total: number | undefined;
 }): JSX.Element => (
-  <div class="subhead narrowing">
+  <div class="subhead actions narrowing">
     <b>{visible(titleOf(narrowing, total))}</b>
     <code class="clip grow wide-only" title={visible(narrowing.search.text)}>
       {visible(narrowing.search.text)}

@@ -47,7 +47,7 @@ function PatternRow({
         <span class="figure muted">{percentText(lines / total)}</span>
         <Sparkline values={counts} color="var(--level-color)" />
         <Level level={level} />
-        <span class="text">
+        <span class="text clip">
           <Template pattern={pattern.signature ?? pattern.pattern} />
           {example !== "" && <span class="muted">: {visible(example)}</span>}
         </span>
@@ -56,7 +56,7 @@ function PatternRow({
         )}
       </button>
       {isOpen && first !== null && terms !== undefined && (
-        <div class="detail">
+        <div class="detail stack">
           <div class="actions">
             <Button onClick={() => addTerm(terms, narrowing, { tab: undefined })}>Show these lines</Button>
             <Button onClick={() => addTerm(`-${terms}`, narrowing)}>Hide this pattern</Button>
@@ -82,7 +82,7 @@ export function PatternsTab({ search, narrowing }: PatternsProps): JSX.Element {
   const fresh = patterns.filter((pattern) => pattern.new).length;
   return (
     <>
-      <p class="subhead">
+      <p class="subhead actions">
         <b>
           {counted(patterns.length, "pattern")} in {counted(lines, "line")}
         </b>

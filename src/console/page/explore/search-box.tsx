@@ -172,7 +172,13 @@ export function SearchBox({ result }: { readonly result: SearchResult }): JSX.El
         />
         <kbd>/</kbd>
       </div>
-      <div class="popup" id="suggestions" role="listbox" aria-label="Suggestions" hidden={options.length === 0}>
+      <div
+        class="popup floating"
+        id="suggestions"
+        role="listbox"
+        aria-label="Suggestions"
+        hidden={options.length === 0}
+      >
         {options}
       </div>
       {mistake !== undefined && (

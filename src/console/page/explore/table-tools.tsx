@@ -53,7 +53,7 @@ export function ColumnsMenu({ table: { columns, available } }: { readonly table:
   const label = [<Icon key="icon" path="M2 3h12v10H2ZM6 3v10M10 3v10" />, "Columns"];
   return (
     <Popover class="btn quiet wide-only" alignsEnd label={label}>
-      <p class="menu-title">Columns, and how many of the first lines have them</p>
+      <p class="menu-title caption">Columns, and how many of the first lines have them</p>
       {[...available, ...absent].map(({ name, share }) => (
         <Checkbox key={name} value={name} chosen={names} onChange={choose}>
           <code class="clip">{visible(labelOf(name))}</code>
@@ -99,7 +99,7 @@ export function DownloadMenu({ table: { search, isCurrent, sort, columns } }: { 
   ];
   return (
     <Popover class="btn quiet" alignsEnd label={label}>
-      <p class="menu-title">All matching lines, in this order</p>
+      <p class="menu-title caption">All matching lines, in this order</p>
       {DOWNLOADS.map((choice) => (
         <MenuItem
           key={choice.output}

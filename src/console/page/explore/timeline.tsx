@@ -74,7 +74,7 @@ function CoverageLine({
     const read = progress === undefined ? "" : `: ${bytes(progress.doneBytes)} of ${bytes(progress.totalBytes)}`;
     const isRunning = phase === "running";
     return (
-      <div class="coverage">
+      <div class="coverage actions">
         {isRunning && progress && (
           <i class="progress" style={{ width: `${(100 * progress.doneBytes) / progress.totalBytes}%` }} />
         )}
@@ -105,12 +105,12 @@ function CoverageLine({
   const end = start?.logsEndMs ?? undefined;
   const endNote = end === undefined ? [] : [noteOnEnd(end)];
   return (
-    <div class="coverage">
-      <Popover class="summary" label={label}>
+    <div class="coverage actions">
+      <Popover class="summary inline" label={label}>
         <CoverageDetails {...counts} />
       </Popover>
       {silences.slice(0, MAX_SILENCES).map(({ name, ms }) => (
-        <p key={name} class="summary">
+        <p key={name} class="summary inline">
           <Mark tone="error" />
           <span>
             <b>{visible(name)}</b> silent since {clockOf(ms).slice(0, 5)}
@@ -150,10 +150,10 @@ export function Timeline({ result, incidents, selection }: TimelineProps): JSX.E
   const days = histogram && [...new Set([histogram.startMs, extentOf(histogram).untilMs - 1].map(dayOf))];
   return (
     <section
-      class={`card timeline${result.counts?.key === result.key && result.isCurrent ? "" : " is-stale"}`}
+      class={`card timeline caption${result.counts?.key === result.key && result.isCurrent ? "" : " is-stale"}`}
       aria-label="Counts"
     >
-      <div class="legend">
+      <div class="legend actions">
         <b class="total">
           {counts && `${counted(counts.lines, "line")}${counts.partialSinceMs === undefined ? "" : " so far"}`}
         </b>
@@ -165,7 +165,10 @@ export function Timeline({ result, incidents, selection }: TimelineProps): JSX.E
         <span class="grow" />
         {unzoomed !== undefined && <LinkButton onClick={() => unzoom()}>Zoom out</LinkButton>}
         {durations !== undefined && (
-          <label class="wide-only" title={durations.withoutErrors ? "Without the requests that failed" : undefined}>
+          <label
+            class="inline wide-only"
+            title={durations.withoutErrors ? "Without the requests that failed" : undefined}
+          >
             <input
               type="checkbox"
               checked={showsDurations}

@@ -135,7 +135,7 @@ function Difference({
   return (
     <li class="difference">
       <span class="muted clip">{isField ? visible(finding.field) : "pattern"}</span>
-      <span class="what">
+      <span class="what inline">
         <span class="mono">{isField ? visible(finding.value) : <Template pattern={findingLabel(finding)} />}</span>
         {isOrigin && <span class="pill">origin</span>}
         {firstSeen !== null && <span class="pill">new since {minuteOf(firstSeen)}</span>}

@@ -72,8 +72,8 @@ export function QueryHelpers({ fields, onInsert, onChoose }: Props): JSX.Element
     History: readHistory().map((sql) => ({ title: sql, onClick: () => onChoose(sql) })),
   };
   return (
-    <section class="card query-helpers" aria-label="Fields, examples and history">
-      <div class="page-tools">
+    <section class="card query-helpers column" aria-label="Fields, examples and history">
+      <div class="page-tools actions">
         {TABS.map((name) => (
           <QuietButton key={name} aria-pressed={name === tab} onClick={() => setTab(name)}>
             {name}
@@ -86,7 +86,7 @@ export function QueryHelpers({ fields, onInsert, onChoose }: Props): JSX.Element
           <li key={title}>
             <button type="button" onClick={onClick}>
               <span class={tab === "Examples" ? "" : "mono"}>{visible(title)}</span>
-              <span class="muted query-detail">{visible(detail ?? "")}</span>
+              <span class="grow clip caption">{visible(detail ?? "")}</span>
               <span class="muted query-type">{aside}</span>
             </button>
           </li>

@@ -45,13 +45,13 @@ export function QueryPage(): JSX.Element {
   const outcome = sql === null ? undefined : query.events.result;
   return (
     <div class="explore query-page">
-      <div class="headline">
+      <div class="headline actions">
         <h1>Query</h1>
       </div>
       {sql !== null && outcome !== undefined && <ShareQuery sql={outcome.sql ?? sql} outcome={outcome} />}
       <div class="card query-input">
         <div class="query-editor" ref={parent} />
-        <div class="page-tools">
+        <div class="page-tools actions">
           <PrimaryButton onClick={() => run()}>Run</PrimaryButton>
           <kbd class="wide-only">Ctrl ⏎</kbd>
           <span class="grow muted">{params.value.has("zone") && visible(`Runs in ${params.value.get("zone")}`)}</span>
@@ -59,7 +59,7 @@ export function QueryPage(): JSX.Element {
         </div>
       </div>
       <QueryHelpers fields={fields} onInsert={(text) => editor.current?.insert(text)} onChoose={run} />
-      <div class="query-output">
+      <div class="query-output column">
         <Problem text={query.error} />
         {query.isCanceled && <p class="page-empty">The query was canceled.</p>}
         {sql !== null && outcome !== undefined ? (
@@ -116,9 +116,9 @@ function Running({ query, onCancel }: { readonly query: Streamed<QueryEvent>; on
   const { progress: { doneBytes = 0, totalBytes = 0 } = {}, job } = query.events;
   return (
     <div class="card">
-      <div class="job">
+      <div class="job stack">
         <Meter share={doneBytes / (totalBytes || 1)} />
-        <div class="job-line">
+        <div class="job-line actions">
           <ProgressText doneBytes={doneBytes} totalBytes={totalBytes} elapsedMs={query.elapsedMs} />
           <QuietButton onClick={onCancel}>Cancel</QuietButton>
         </div>

@@ -137,8 +137,8 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
     );
   const options = Object.fromEntries(kinds.map((one) => [one, KIND_NAMES[one]]));
   return (
-    <section class="card query-result" aria-label="Result">
-      <div class="page-tools">
+    <section class="card query-result column" aria-label="Result">
+      <div class="page-tools actions">
         {kinds.length > 1 && (
           <Choice label="Show as" options={options} value={kind} onChange={(chart) => setParams({ chart })} />
         )}
@@ -154,13 +154,13 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
       {kind === "table" || context === undefined ? (
         <ResultTable table={outcome} />
       ) : (
-        <div class="query-charts">
+        <div class="query-charts column">
           {charts.map((chart) => (
             <ResultChart key={chart.title} chart={chart} context={context} />
           ))}
         </div>
       )}
-      <p class="query-foot" role="status">
+      <p class="query-foot inline caption" role="status">
         <Mark tone={missing === undefined ? "good" : "error"} />
         <span>
           <b>{counted(totalRows, "row")}</b> from {bytes(outcome.bytes)} in {duration(elapsedMs)}
