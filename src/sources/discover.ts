@@ -3,9 +3,9 @@
  * discovery repeats until it has a consistent snapshot in which every line occurs once.
  */
 
-import { closeSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { orElse } from "../base/or-else.js";
 import { originalOfLeftover } from "../base/rotated-names.js";
 import { FormatError } from "../engine/front/formats.js";
 import { binaryLogNote } from "../job/containers.js";
@@ -18,6 +18,7 @@ import { PlainCopies } from "./duplicates/plain-copies.js";
 import { identityOf } from "./files/file-identity.js";
 import { readerAt, readRange } from "./files/read-at.js";
 import { existedAt, mayMissFiles } from "./files/snapshot.js";
+import { closing } from "./files/with-file.js";
 import type { FileStat, Snapshot } from "./model/file-state.js";
 import { asInputError, InputError } from "./model/input-error.js";
 import type { DescribedFile, Listing, Source } from "./model/source.js";
@@ -291,17 +292,11 @@ function findGrowingCopy(
   const found = find(candidates);
   if (found === undefined) return undefined;
   const [copy = "", original] = [paths.get(found.copy), paths.get(found.original)];
-  return new InputError("changed", copy, `"${copy}" is being copied from "${original}". Try again when that is done.`);
+  return InputError.about("changed", copy, `is being copied from "${original}". Try again when that is done.`);
 }
 
 /** Closes the descriptor. A file that cannot be read is empty here: its scan reports the error. */
 function readPage(descriptor: number | undefined, position: number, bytes: number): Uint8Array {
-  if (descriptor === undefined) return new Uint8Array();
-  try {
-    return readRange(readerAt(descriptor), position, bytes);
-  } catch {
-    return new Uint8Array();
-  } finally {
-    closeSync(descriptor);
-  }
+  const read = (open: number): Uint8Array => orElse(() => readRange(readerAt(open), position, bytes), Buffer.alloc(0));
+  return descriptor === undefined ? new Uint8Array() : closing(descriptor, read);
 }

@@ -60,7 +60,7 @@ function unwrapEntryCount(zip: ZipFile, read: ReadAt): void {
 
 /** Returns the regular files. Throws an {@link InputError} if the archive is encrypted or a document. */
 async function filesOf(zip: ZipFile, { path, size, read }: OpenFile): Promise<readonly Entry[]> {
-  const refusal = (problem: string): InputError => new InputError("unsupported", path, `"${path}" ${problem}.`);
+  const refusal = (problem: string): InputError => InputError.about("unsupported", path, `${problem}.`);
   const files: Entry[] = [];
   let storedBytes = 0;
   unwrapEntryCount(zip, read);
@@ -114,7 +114,7 @@ function inputErrorOf(path: string, error: unknown): InputError {
   }
   // The list of members is at the end of the file, and yauzl's errors have no codes.
   if (/^End of central directory record signature not found/i.test(detail))
-    return new InputError("cut-off", path, `"${path}" is a truncated ZIP archive. Copy or download it again.`, error);
+    return InputError.about("cut-off", path, "is a truncated ZIP archive. Copy or download it again.", error);
   const message = `"${path}" cannot be read as a ZIP archive: ${detail}. Copy or download it again, or extract it first.`;
   return new InputError("corrupt", path, message, error);
 }

@@ -53,7 +53,7 @@ export class MemberPatterns {
     return this.#into(archive).flatMap((pattern) => {
       const matches = matcherOf(pattern);
       if (found.some(({ path }) => matches(path))) return [];
-      return new InputError("no-match", pattern, `"${pattern}" matches none of the logs in "${archive}". ${advice}`);
+      return InputError.about("no-match", pattern, `matches none of the logs in "${archive}". ${advice}`);
     });
   }
 

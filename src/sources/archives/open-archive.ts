@@ -50,7 +50,7 @@ export const memberLocator = ({ realPath, key }: OpenArchive, { start, end }: Ar
 export async function openArchive(archive: ArchiveFile, directory: string): Promise<OpenArchive> {
   const { path, local } = archive;
   const { encoding, isArchive, bytes } = await sampleText(archive, headOf(archive));
-  if (!isArchive) throw new InputError("changed", path, `"${path}" is no longer an archive. Run the query again.`);
+  if (!isArchive) throw InputError.about("changed", path, "is no longer an archive. Run the query again.");
   const { descriptor, realPath, key } =
     encoding === undefined && local ? { ...local, key: undefined } : await unpack(archive, encoding, directory);
   const size = contentBytesOf(fstatSync(descriptor).size, key);
@@ -70,13 +70,8 @@ export async function openArchive(archive: ArchiveFile, directory: string): Prom
     const isTruncated = error instanceof Error && error.message === UNEXPECTED_END;
     const detail = messageOf(error);
     throw isTruncated
-      ? new InputError("cut-off", path, `"${path}" is a truncated tar archive. Copy or download it again.`, error)
-      : new InputError(
-          "corrupt",
-          path,
-          `"${path}" cannot be read as a tar archive: ${detail}. Extract it first.`,
-          error,
-        );
+      ? InputError.about("cut-off", path, "is a truncated tar archive. Copy or download it again.", error)
+      : InputError.about("corrupt", path, `cannot be read as a tar archive: ${detail}. Extract it first.`, error);
   }
 }
 

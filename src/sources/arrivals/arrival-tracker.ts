@@ -3,7 +3,6 @@
  * each file that has changed. A file keeps its arrivals when rotation renames, copies or compresses it.
  */
 
-import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { BoundedMap } from "../../base/bounded-map.js";
 import { groupBy } from "../../base/group-by.js";
@@ -18,6 +17,7 @@ import { exactFstat, identityOf } from "../files/file-identity.js";
 import { fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
 import { isWrittenAtOnce } from "../files/growth-time.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
+import { closing } from "../files/with-file.js";
 import { hasTime } from "../model/format-fields.js";
 import { arrivalsOf, type FileGrowth, withAppend } from "./file-growth.js";
 import { GrowthStore, NODE_START_MS } from "./growth-store.js";
@@ -177,10 +177,8 @@ function whileOpen<Result>(
   use: (read: ReadAt, createdMs: number) => Result,
 ): Result | undefined {
   if (descriptor === undefined) return undefined;
-  try {
+  return closing(descriptor, () => {
     const stats = exactFstat(descriptor);
     return identityOf(stats) === identity ? use(readerAt(descriptor), stats.birthtimeMs) : undefined;
-  } finally {
-    closeSync(descriptor);
-  }
+  });
 }

@@ -1,6 +1,5 @@
 /** Saves how the files have grown, so that a record stays in the windows of rules when its node restarts. */
 
-import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../base/or-else.js";
 import { HOUR_MS } from "../../base/time-units.js";
@@ -8,6 +7,7 @@ import { readPrivateText, writePrivateText } from "../../runtime/private-file.js
 import { exactStat, identityOf } from "../files/file-identity.js";
 import { fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
 import { readerAt } from "../files/read-at.js";
+import { withFile } from "../files/with-file.js";
 import type { FileGrowth } from "./file-growth.js";
 
 export const ARRIVALS_FILE = "arrivals.json";
@@ -85,12 +85,9 @@ export function skipDowntime(dataDir: string): void {
 function atCurrentEnd(identity: string, growth: FileGrowth): FileGrowth {
   const stats = exactStat(growth.location);
   if (identityOf(stats) !== identity || stats.mtimeMs === growth.mtimeMs) return growth;
-  const descriptor = openSync(growth.location, "r");
-  try {
+  return withFile(growth.location, (descriptor) => {
     const text = pagesOf(readerAt(descriptor));
     const appends = stats.size >= growth.end.offset && hasFingerprint(text, growth.end) ? growth.appends : [];
     return { ...growth, appends, end: fingerprintAt(text, stats.size), mtimeMs: stats.mtimeMs };
-  } finally {
-    closeSync(descriptor);
-  }
+  });
 }

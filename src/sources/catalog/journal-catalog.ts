@@ -44,10 +44,7 @@ const ALL_UNITS = "*";
 export function problemWithJournal({
   location,
   shared,
-}: {
-  readonly location: string;
-  readonly shared: boolean;
-}): string | undefined {
+}: Readonly<{ location: string; shared: boolean }>): string | undefined {
   if (shared) return "is a journal, which cannot be shared; declare it with --logs on one node";
   try {
     parseJournalName(location);

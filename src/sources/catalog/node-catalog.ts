@@ -7,14 +7,7 @@ import { requestInZone, withoutFieldSets } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Log } from "../../ports/log.js";
-import type {
-  CatalogRequest,
-  DescribeRequest,
-  Listing,
-  OpenOutcome,
-  PruneRequest,
-  SourceCatalog,
-} from "../../ports/source-catalog.js";
+import type { CatalogRequest, Listing, OpenOutcome, PruneRequest, SourceCatalog } from "../../ports/source-catalog.js";
 import type { SourceScope } from "../files/confined-directory.js";
 import { isWithin } from "../files/walk-files.js";
 import { BackgroundIndexer } from "../index/background-indexer.js";
@@ -140,19 +133,15 @@ export class NodeCatalog implements SourceCatalog {
     return files.flatMap(({ path, problem }) => (problem === undefined ? [] : { path, problem }));
   }
 
-  describe(request: DescribeRequest, done: (listing: Listing) => void): void {
-    this.#call(request, done);
-  }
-
   prune(request: PruneRequest, done: (listing: Listing) => void): void {
-    this.#call(request, done);
+    this.describe(request, done);
   }
 
   searchBlocks(...given: Parameters<NonNullable<SourceCatalog["searchBlocks"]>>): void {
     this.#directories.searchBlocks(...given);
   }
 
-  #call({ format: requested, ...request }: CatalogRequest, done: (listing: Listing) => void): void {
+  describe({ format: requested, ...request }: CatalogRequest, done: (listing: Listing) => void): void {
     // Only a plan needs the computed fields, and cached descriptions must not depend on them.
     const format = this.formatFor(request.source, withoutFieldSets(requested));
     callCatalog(this.#catalogOf(request.source), { ...request, ...(format !== undefined && { format }) }, done);

@@ -117,7 +117,7 @@ export class ObjectInspector {
     const seekMs = object.size < MIN_REMOTE_SEEK_BYTES ? undefined : request.seekMs;
     const seek = seekMs === undefined ? [] : [seekMs, request.bisects];
     const key = [object.url, object.version, request.format, keySampleBytes > SAMPLE_BYTES, ...seek].join("\0");
-    const described = this.#cache.get(key) ?? this.#describe(object, { ...request, seekMs }, keySampleBytes);
+    const described = this.#cache.get(key) ?? this.#describe(object, request, seekMs, keySampleBytes);
     this.#cache.set(key, described);
     described.catch(() => this.#cache.delete(key));
     return described;
@@ -125,12 +125,8 @@ export class ObjectInspector {
 
   async #describe(
     object: NamedObject,
-    {
-      format,
-      seekMs,
-      bisects = false,
-      wallMs,
-    }: Omit<ObjectRequest, "seekMs"> & { readonly seekMs: number | undefined },
+    { format, bisects = false, wallMs }: ObjectRequest,
+    seekMs: number | undefined,
     keySampleBytes: number,
   ): Promise<Descriptions> {
     const open = (file: OpenFile): Promise<OpenArchive> => this.#openArchive(object, file, wallMs);

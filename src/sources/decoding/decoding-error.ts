@@ -32,11 +32,7 @@ function faultOf(message: string, cause: unknown): Fault {
 
 /** Serializes an error for {@link inputErrorOf}, for example as `gzip corrupt incorrect data check`. */
 export const serializeError = (error: unknown): string =>
-  error instanceof DecodingError
-    ? `${error.step} ${error.fault} ${error.message}`
-    : error instanceof Error
-      ? error.message
-      : String(error);
+  error instanceof DecodingError ? `${error.step} ${error.fault} ${error.message}` : messageOf(error);
 
 /** Builds the error for the user from the output of {@link serializeError}. */
 export function inputErrorOf(path: string, text: string): InputError {

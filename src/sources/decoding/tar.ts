@@ -1,5 +1,6 @@
 /** Finds the members of a tar archive (V7, POSIX ustar, pax and GNU) by reading only its headers. */
 
+import type { ReadAt } from "../files/read-at.js";
 import { UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
 export interface ArchiveMember {
@@ -13,9 +14,6 @@ export interface ArchiveMember {
   /** Set if the content could not be extracted, as in "compressed with Deflate64". The member is then empty. */
   readonly unsupportedType?: string;
 }
-
-/** Reads from a position in the archive. Returns the number of bytes read. */
-export type ReadAt = (target: Uint8Array, position: number) => number;
 
 const BLOCK_BYTES = 512;
 /** Maximum size of a long name or of a block of pax attributes. */

@@ -1,12 +1,12 @@
 /** Compares a plain file byte for byte with the content of a compressed file, which may still be growing. */
 
-import { readSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
 import type { Encoding } from "../../job/manifest.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import type { Parts } from "../decoding/parts.js";
+import { readerAt, readInto, readRange } from "../files/read-at.js";
 import { GrowingBytes, PAUSED } from "./growing-bytes.js";
 
 /**
@@ -53,9 +53,8 @@ export class CompressedComparison {
   /** Whether the comparison still holds for a plain file that has changed. Throws a system error. */
   isStillValidFor(plain: number): boolean {
     if (this.#state === "different") return false;
-    const page = Buffer.alloc(this.#lastPage.length);
-    const count = readSync(plain, page, 0, page.length, this.#comparedBytes - page.length);
-    return count === page.length && page.equals(this.#lastPage);
+    const { length } = this.#lastPage;
+    return readRange(readerAt(plain), this.#comparedBytes - length, length).equals(this.#lastPage);
   }
 
   /**
@@ -100,12 +99,7 @@ export class CompressedComparison {
   }
 
   #matchesNext(plain: number, text: Uint8Array): boolean {
-    const expected = Buffer.allocUnsafe(text.length);
-    for (let filled = 0; filled < expected.length; ) {
-      const count = readSync(plain, expected, filled, expected.length - filled, this.#comparedBytes + filled);
-      if (count === 0) return false;
-      filled += count;
-    }
+    const expected = readInto(readerAt(plain), this.#comparedBytes, Buffer.allocUnsafe(text.length));
     if (!expected.equals(text)) return false;
     this.#comparedBytes += expected.length;
     if (expected.length > 0) this.#lastPage = Uint8Array.from(expected.subarray(-PAGE_BYTES));

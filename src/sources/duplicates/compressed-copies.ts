@@ -9,7 +9,7 @@ import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import { partsOf, readPrefix } from "../decoding/parts.js";
 import { exactFstat } from "../files/file-identity.js";
-import { readerAt } from "../files/read-at.js";
+import { readerAt, readRange } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { compressionOf, isAge } from "../reading/known-bytes.js";
@@ -178,8 +178,5 @@ const isUnchanged = (now: ExactStats, before: ExactStats): boolean =>
 const isSameSecond = (oneMs: number, otherMs: number): boolean =>
   Math.floor(oneMs / 1000) === Math.floor(otherMs / 1000);
 
-function endsWith(descriptor: number, size: number, end: Uint8Array): boolean {
-  const found = Buffer.alloc(end.length);
-  readSync(descriptor, found, 0, found.length, Math.max(0, size - found.length));
-  return found.equals(end);
-}
+const endsWith = (descriptor: number, size: number, end: Uint8Array): boolean =>
+  readRange(readerAt(descriptor), Math.max(0, size - end.length), end.length).equals(end);

@@ -1,9 +1,12 @@
 /** Finds listed files that have the same lines: second names and compressed copies. Writes the notes on all kinds of duplicates. */
 
-import { closeSync, fstatSync, readSync } from "node:fs";
+import { closeSync, fstatSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
+import { orElse } from "../../base/or-else.js";
 import { originalNamesOf } from "../../base/rotated-names.js";
 import { identityOf } from "../files/file-identity.js";
+import { readerAt, readRange } from "../files/read-at.js";
+import { closing } from "../files/with-file.js";
 import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
@@ -65,9 +68,7 @@ export async function findDuplicates(snapshot: Snapshot, options: DuplicateOptio
     if (verdict === "unfinished" || verdict === "copy") skipped.add(path);
     if (isPlainRead) notes.push({ kind: verdict, path: plain, text: NOTES[verdict](plain, path) });
     else {
-      unfinished.push(
-        new InputError("skipped", path, `"${path}" is still being compressed. Try again, or query "${plain}".`),
-      );
+      unfinished.push(InputError.about("skipped", path, `is still being compressed. Try again, or query "${plain}".`));
     }
   }
   return { skipped, notes, unfinished };
@@ -149,16 +150,9 @@ function groupsOf(
 /** Returns the size and both ends of a file, where different logs have different timestamps. Closes the descriptor. */
 function endsOf(descriptor: number | undefined, size: number): string | undefined {
   if (descriptor === undefined) return undefined;
-  try {
-    const ends = Buffer.alloc(2 * COMPARED_BYTES);
-    readSync(descriptor, ends, 0, COMPARED_BYTES, 0);
-    readSync(descriptor, ends, COMPARED_BYTES, COMPARED_BYTES, size - COMPARED_BYTES);
-    return `${size} ${ends.toString("latin1")}`;
-  } catch {
-    return undefined;
-  } finally {
-    closeSync(descriptor);
-  }
+  const pageAt = (position: number): string =>
+    readRange(readerAt(descriptor), position, COMPARED_BYTES).toString("latin1");
+  return closing(descriptor, () => orElse(() => `${size} ${pageAt(0)}${pageAt(size - COMPARED_BYTES)}`, undefined));
 }
 
 interface Original {

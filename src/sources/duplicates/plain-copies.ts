@@ -8,8 +8,9 @@ import { basename, dirname } from "node:path";
 import { groupBy } from "../../base/group-by.js";
 import { isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
+import type { SeekableBytes } from "../decoding/parts.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
-import { type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
+import { readerAt, readInto, readRange } from "../files/read-at.js";
 import type { DescribedFile, Source } from "../model/source.js";
 import { openReader } from "../reading/open-reader.js";
 import { decompressedStartOf, isCompressedLog, startsWithCopy } from "./compressed-originals.js";
@@ -28,9 +29,7 @@ export interface PlainCopy<File> {
   readonly original: File;
 }
 
-interface OpenText {
-  readonly read: ReadAt;
-  readonly size: number;
+interface OpenText extends SeekableBytes {
   close(): void;
 }
 

@@ -273,7 +273,7 @@ const permits = (files: Glob, path: string, kind: Kind): boolean =>
 const unreadable = (path: string, problem: string): InputError => new InputError("unreadable", path, problem);
 
 const skipped = (path: string, reason: string): InputError =>
-  new InputError("skipped", path, `"${path}" was skipped: it is a symlink ${reason}.`);
+  InputError.about("skipped", path, `was skipped: it is a symlink ${reason}.`);
 
 function resolvedOr(directory: string): string {
   return orElse(() => realpathSync.native(directory), directory);

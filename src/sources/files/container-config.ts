@@ -1,6 +1,6 @@
 /** Reads a container's name, image and labels from the file beside its log. The rest, such as its environment, never leaves this module. */
 
-import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync } from "node:fs";
+import { constants, fstatSync, lstatSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Cache } from "../../base/cache.js";
@@ -9,6 +9,7 @@ import { orElse } from "../../base/or-else.js";
 import { isMaskable } from "../../engine/front/masking.js";
 import { containerIdOf, UNKNOWN_CONTAINER } from "../../job/containers.js";
 import type { PodMetadata } from "../../job/pods.js";
+import { withFile } from "./with-file.js";
 
 const MAX_CONFIG_BYTES = 4 * 2 ** 20;
 /** Every listing of a file repeats its labels. Beyond this many characters, the longest ones are omitted. */
@@ -44,21 +45,16 @@ export function readContainer(log: string): PodMetadata | undefined {
   const read =
     stats === undefined || version === last?.version
       ? undefined
-      : orElse(() => parseConfig(readConfig(path), id), undefined);
+      : orElse(() => parseConfig(withFile(path, readConfig, OPEN_FLAGS), id), undefined);
   if (read === undefined) return last?.pod ?? UNKNOWN_CONTAINER;
   const pod = last !== undefined && isDeepStrictEqual(read, last.pod) ? last.pod : read;
   known.set(id + path, { version, pod });
   return pod;
 }
 
-function readConfig(path: string): string {
-  const descriptor = openSync(path, OPEN_FLAGS);
-  try {
-    const stats = fstatSync(descriptor);
-    return stats.isFile() && stats.size <= MAX_CONFIG_BYTES ? readFileSync(descriptor, "utf8") : "";
-  } finally {
-    closeSync(descriptor);
-  }
+function readConfig(descriptor: number): string {
+  const stats = fstatSync(descriptor);
+  return stats.isFile() && stats.size <= MAX_CONFIG_BYTES ? readFileSync(descriptor, "utf8") : "";
 }
 
 const textOf = (value: unknown): string => (typeof value === "string" ? value : "");

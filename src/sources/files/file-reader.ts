@@ -41,10 +41,10 @@ export class FileReader implements ByteReader {
       throw asInputError(error, this.#name);
     }
     if (count === 0 && target.length > 0 && position < this.#expectedBytes) {
-      throw new InputError(
+      throw InputError.about(
         "changed",
         this.#name,
-        `"${this.#name}" was truncated from ${this.#expectedBytes} to ${position} bytes while it was being read. Run the query again.`,
+        `was truncated from ${this.#expectedBytes} to ${position} bytes while it was being read. Run the query again.`,
       );
     }
     return count;

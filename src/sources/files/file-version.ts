@@ -1,6 +1,5 @@
 /** Checks that a file has not changed since a query listed it. Appends are allowed, because the new lines are not read. */
 
-import { closeSync, openSync } from "node:fs";
 import { crc32Of } from "../../base/crc32.js";
 import { orElse } from "../../base/or-else.js";
 import type { DiskVersion } from "../../job/manifest-entry.js";
@@ -10,6 +9,7 @@ import { isBeingWritten } from "../model/quiet-time.js";
 import { exactFstat, exactStat, identityOf } from "./file-identity.js";
 import { CHECKED_BYTES, hasFingerprint, hasHead, pagesOf } from "./fingerprint.js";
 import { readerAt } from "./read-at.js";
+import { withFile } from "./with-file.js";
 
 type ChangeTimes = Pick<ExactStats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
 
@@ -57,7 +57,7 @@ export function versionWith(file: ChangeTimes, headCrc32: number, headBytes: num
   return { inode: ino, size, mtimeMs, changedMs, headCrc32, headBytes };
 }
 
-type SizeAndTime = Pick<ExactStats, "size" | "mtimeMs">;
+export type SizeAndTime = Pick<ExactStats, "size" | "mtimeMs">;
 
 /** Whether the metadata of a file shows no change other than an append. */
 export const isSameOrLonger = (now: SizeAndTime, before: SizeAndTime): boolean =>
@@ -86,26 +86,24 @@ export function refuseChanged(
     if (path !== name) archives.add(path);
     const change = version === undefined ? undefined : changeOf(path, version);
     if (change === undefined) continue;
-    throw new InputError("changed", path, `"${path}" ${change} while it was being read. Run the query again.`);
+    throw InputError.about("changed", path, `${change} while it was being read. Run the query again.`);
   }
 }
 
 function changeOf(path: string, before: FileVersion): string | undefined {
   if (isUntouched(path, before)) return undefined;
-  let descriptor: number | undefined;
   try {
-    descriptor = openSync(path, "r");
-    const now = exactFstat(descriptor);
-    if (now.ino !== before.inode) return "was replaced by another file";
-    if (now.size < before.size) return `was truncated from ${before.size} to ${now.size} bytes`;
-    const head = pagesOf(readerAt(descriptor)).read(0, before.headBytes);
-    return isSameOrLonger(now, before) && hasHead(head, before) ? undefined : "was rewritten";
+    return withFile(path, (descriptor) => {
+      const now = exactFstat(descriptor);
+      if (now.ino !== before.inode) return "was replaced by another file";
+      if (now.size < before.size) return `was truncated from ${before.size} to ${now.size} bytes`;
+      const head = pagesOf(readerAt(descriptor)).read(0, before.headBytes);
+      return isSameOrLonger(now, before) && hasHead(head, before) ? undefined : "was rewritten";
+    });
   } catch (error) {
     const reason = asInputError(error, path);
     if (reason instanceof InputError && reason.code === "missing") return "was removed or renamed";
     throw reason;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 

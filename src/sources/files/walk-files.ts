@@ -107,11 +107,7 @@ function targetOf(link: string): string {
 }
 
 export const skippedLink = (path: string): InputError =>
-  new InputError(
-    "skipped",
-    path,
-    `"${path}" was skipped: ** does not follow symlinks to directories. Name it to read it.`,
-  );
+  InputError.about("skipped", path, "was skipped: ** does not follow symlinks to directories. Name it to read it.");
 
 async function targetKindOf(link: string): Promise<"file" | "directory" | "loop" | "inaccessible" | "other"> {
   try {

@@ -3,9 +3,9 @@
  * wherever rotation moves it: to another name, into a copy, or into a compressed file.
  */
 
-import type { Stats } from "node:fs";
 import { crc32 } from "node:zlib";
 import { identityOf } from "../files/file-identity.js";
+import type { SizeAndTime } from "../files/file-version.js";
 import { bytesBefore, CHECKED_BYTES, fingerprintAt, hasHead, readAfter } from "../files/fingerprint.js";
 import type { FileText } from "./file-text.js";
 import type { ListedFile } from "./log-place.js";
@@ -40,14 +40,12 @@ export interface FileGap {
 /** How a text relates to a position: it has everything before the position, it begins alike but ends earlier, or neither. */
 export type Fit = "continues" | "shorter" | "different";
 
-type FileState = Pick<Stats, "size" | "mtimeMs">;
-
 export class FollowedFile {
   position: FilePosition;
   /** Undefined while the file is closed. */
   text: FileText | undefined;
   /** The size and mtime when the position was last verified. Undefined after resuming. */
-  state: FileState | undefined;
+  state: SizeAndTime | undefined;
   /** When the size or mtime last changed, on the clock of `performance.now()`. */
   #changedAtMs = performance.now();
   /** When they were last read, on the same clock. */
@@ -122,7 +120,7 @@ export class FollowedFile {
     this.wasRotated = true;
   }
 
-  isUnchanged({ size, mtimeMs }: FileState): boolean {
+  isUnchanged({ size, mtimeMs }: SizeAndTime): boolean {
     return this.state?.size === size && this.state.mtimeMs === mtimeMs;
   }
 
@@ -184,7 +182,7 @@ export class FollowedFile {
     this.text = undefined;
   }
 
-  #observe({ size, mtimeMs }: FileState): void {
+  #observe({ size, mtimeMs }: SizeAndTime): void {
     this.#observedAtMs = performance.now();
     if (!this.isUnchanged({ size, mtimeMs })) this.#changedAtMs = this.#observedAtMs;
     this.state = { size, mtimeMs };

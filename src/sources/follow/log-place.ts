@@ -63,7 +63,7 @@ export function sourcePlace(scope: SourceScope, globs: readonly string[]): LogPl
     bytesOf: (entry, path) => entry.names.reduce((sum, { length }) => sum + length + 24, 150 + path.length),
   });
   const withPath = (error: InputError): InputError =>
-    error.code === "skipped" ? error : new InputError(error.code, error.path, `"${error.path}" ${error.message}`);
+    error.code === "skipped" ? error : InputError.about(error.code, error.path, error.message);
   const list = async (glob: string): Promise<Listing> => {
     const listing = await directory.list(glob);
     return { ...listing, problems: listing.problems.map(withPath) };

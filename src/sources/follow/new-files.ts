@@ -171,7 +171,7 @@ export class NewFiles {
       original.isFinal = true;
     } catch (error) {
       const reason = messageOf(error);
-      const problem = new InputError("unreadable", path, `"${path}" cannot be decompressed: ${reason}`);
+      const problem = InputError.about("unreadable", path, `cannot be decompressed: ${reason}`);
       // An archive that is still being written is expected to be incomplete.
       if (relation === "nearby" || isBeingWritten(stat.mtimeMs, Date.now())) return false;
       const failure = this.#failures.get(key) ?? { atMs: performance.now(), problem };

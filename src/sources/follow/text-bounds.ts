@@ -4,6 +4,7 @@
  */
 
 import type { ByteRange } from "../../job/tree.js";
+import type { SizeAndTime } from "../files/file-version.js";
 import { endOfHole } from "../files/leading-hole.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
 import { compressionOf } from "../reading/known-bytes.js";
@@ -11,24 +12,19 @@ import { compressionOf } from "../reading/known-bytes.js";
 const ZEROS = Buffer.alloc(64 * 1024);
 const PAGE_BYTES = 4096;
 
-interface FileState {
-  readonly size: number;
-  readonly mtimeMs: number;
-}
-
 export class TextBounds {
   readonly #read: ReadAt;
   /** Fixed once the file has text. */
   #start: number | undefined;
   #end = 0;
-  #seen: FileState | undefined;
+  #seen: SizeAndTime | undefined;
 
   constructor(read: ReadAt) {
     this.#read = read;
   }
 
   /** Returns the offsets of the text in the file. `diskBytes` is the space that the file takes. */
-  find({ size, mtimeMs }: FileState, diskBytes = size): ByteRange {
+  find({ size, mtimeMs }: SizeAndTime, diskBytes = size): ByteRange {
     const isResized = size !== this.#seen?.size;
     const isModified = isResized || mtimeMs !== this.#seen?.mtimeMs;
     this.#seen = { size, mtimeMs };

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { decryptValue, encryptValue, type Key } from "../../runtime/encryption.js";
-import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
 import { replaceFile } from "../../runtime/replace-file.js";
+import { loadEntries, saveEntries } from "../files/saved-entries.js";
 import type { RecordedGap } from "./judge-losses.js";
 import type { SeenFile } from "./seen-file.js";
 
@@ -21,20 +21,13 @@ export interface SourceRecord {
 
 /** Returns the records by source, or none if the file is missing or damaged. */
 export function loadRecords(dataDir: string): ReadonlyMap<string, SourceRecord> {
-  try {
-    const entries = JSON.parse(readPrivateText(join(dataDir, GAPS_FILE))) as readonly [string, SourceRecord][];
-    return new Map(entries.filter(([, { files, gaps }]) => Array.isArray(files) && Array.isArray(gaps)));
-  } catch {
-    return new Map();
-  }
+  const isRecord = ({ files, gaps }: SourceRecord): boolean => Array.isArray(files) && Array.isArray(gaps);
+  return loadEntries(join(dataDir, GAPS_FILE), isRecord);
 }
 
 export function saveRecords(dataDir: string, records: ReadonlyMap<string, SourceRecord>): void {
-  try {
-    writePrivateText(join(dataDir, GAPS_FILE), JSON.stringify([...records]));
-  } catch {
-    // A full disk must not stop queries. The next change saves everything.
-  }
+  // If this fails, the next change saves everything.
+  saveEntries(join(dataDir, GAPS_FILE), [...records]);
 }
 
 /** Rewrites the file for another key. A file that `oldKey` does not open has been rewritten already. Throws on I/O errors. */

@@ -23,7 +23,7 @@ export function indexFile(file: StoredFile, name: string, store: IndexStore, bui
   const { textBytes } = builder;
   const index = builder.finish();
   if (file.locator.kind === "file" && currentNameOf(file) !== name) {
-    throw new InputError("changed", file.path, `"${file.path}" changed while it was being indexed. Try again.`);
+    throw InputError.about("changed", file.path, "changed while it was being indexed. Try again.");
   }
   store.write(name, index);
   return { textBytes, indexBytes: index.length };

@@ -15,6 +15,7 @@ import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { contentReader, FileAppender, fileKey } from "../../runtime/private-file.js";
 import { removeFile } from "../../runtime/replace-file.js";
 import { readRange } from "../files/read-at.js";
+import { withFile } from "../files/with-file.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
 
@@ -67,7 +68,7 @@ export class IndexStore {
 
   /** A directory that cannot be listed has no indexes. */
   constructor(directory: string) {
-    const entries = entriesOf(directory);
+    const entries = orElse(() => readdirSync(directory), []);
     this.#directory = directory;
     this.names = entries.filter((name) => INDEX_NAME.test(name));
     this.#unfinished = entries.filter((name) => UNFINISHED_NAME.test(name));
@@ -99,14 +100,11 @@ export class IndexStore {
 
   /** Reads a whole index. Returns undefined if it is missing or unusable. */
   verify(name: string): IndexSizes | undefined {
-    try {
-      return this.#withIndex(name, (read, indexBytes) => {
-        const textBytes = verifyIndex(read);
-        return textBytes === undefined ? undefined : { textBytes, indexBytes };
-      });
-    } catch {
-      return undefined;
-    }
+    const sizesOf = (read: ReadRange, indexBytes: number): IndexSizes | undefined => {
+      const textBytes = verifyIndex(read);
+      return textBytes === undefined ? undefined : { textBytes, indexBytes };
+    };
+    return orElse(() => this.#withIndex(name, sizesOf), undefined);
   }
 
   /** Stores an index atomically, or marks a file that could not be decoded. Throws a system error. */
@@ -140,27 +138,12 @@ export class IndexStore {
 
   #withIndex<Result>(name: string, use: (read: ReadRange, indexBytes: number) => Result): Result {
     const path = join(this.#directory, name);
-    const descriptor = openSync(path, "r");
-    try {
+    return withFile(path, (descriptor) => {
       const { size, mtimeMs } = fstatSync(descriptor);
-      if (size > 0 && mtimeMs < Date.now() - DAY_MS) touch(path);
+      // The directory may be read-only.
+      if (size > 0 && mtimeMs < Date.now() - DAY_MS) orElse(() => utimesSync(path, new Date(), new Date()), undefined);
       const read = contentReader(descriptor, size === 0 ? undefined : fileKey(name));
       return use((start, length) => readRange(read, start, length), size);
-    } finally {
-      closeSync(descriptor);
-    }
-  }
-}
-
-function entriesOf(directory: string): readonly string[] {
-  return orElse(() => readdirSync(directory), []);
-}
-
-/** The directory may be read-only. */
-function touch(path: string): void {
-  try {
-    utimesSync(path, new Date(), new Date());
-  } catch {
-    return;
+    });
   }
 }

@@ -18,6 +18,7 @@ import { exactFstat, exactStat, identityOf } from "../files/file-identity.js";
 import { isSameOrLonger } from "../files/file-version.js";
 import { CHECKED_BYTES, pagesOf } from "../files/fingerprint.js";
 import { endOfLastLine, type ReadAt, readerAt } from "../files/read-at.js";
+import { withFile } from "../files/with-file.js";
 import type { ExactStats, FileVersion } from "../model/file-state.js";
 
 /** The pages that are compared, evenly spaced from the first to the last. Inserting or deleting text moves all later ones. */
@@ -70,9 +71,7 @@ export class SummaryFiles {
 
   /** `text` is the range that a query reads. Returns undefined if the file is unreadable, or no longer has the listed `version`. */
   identify(path: string, version: FileVersion, text: ByteRange): IdentifiedText | undefined {
-    let descriptor: number | undefined;
-    try {
-      descriptor = fs.openSync(path, "r");
+    const identifyOpen = (descriptor: number): IdentifiedText | undefined => {
       const now = exactFstat(descriptor);
       if (now.ino !== version.inode || !isSameOrLonger(now, version)) return undefined;
       const name = this.#nameOf(now);
@@ -81,11 +80,8 @@ export class SummaryFiles {
       const id = `${name} ${observation.epoch}`;
       for (const key of [name, id]) this.#entries.set(key, { name, observation });
       return { id, linesBytes: endOfLastLine(readerAt(descriptor, text.start), text.end - text.start) };
-    } catch {
-      return undefined;
-    } finally {
-      if (descriptor !== undefined) fs.closeSync(descriptor);
-    }
+    };
+    return orElse(() => withFile(path, identifyOpen), undefined);
   }
 
   load(id: string): Uint8Array | undefined {

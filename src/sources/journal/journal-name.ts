@@ -90,7 +90,7 @@ export function permittedUnits(
   const isDeclared = (unit: string): boolean => includesSelection(declared, { ...declared, units: [unit] });
   const units = permitted.flatMap(expandBraces).filter((unit) => UNIT.test(unit) && isDeclared(unit));
   if (units.length > 0) return { ...declared, units: [...new Set(units)].sort() };
-  throw new InputError("forbidden", source, `"${source}" has no unit that you may read.`);
+  throw InputError.about("forbidden", source, "has no unit that you may read.");
 }
 
 /** Names the entries of some units like a log file. */

@@ -85,7 +85,7 @@ async function* run(
     }
   }
   const name = journalName(selection);
-  throw new InputError("changed", name, `"${name}" was rotated each time it was opened. Try again.`);
+  throw InputError.about("changed", name, "was rotated each time it was opened. Try again.");
 }
 
 /**

@@ -8,6 +8,7 @@ import { randomUUID } from "node:crypto";
 import { closeSync, fstatSync, futimesSync, openSync, renameSync } from "node:fs";
 import { basename } from "node:path";
 import { crc32 } from "node:zlib";
+import { orElse } from "../../base/or-else.js";
 import type { BlockHead, ColumnCoding, EncodedColumn, StoredBlock } from "../../engine/front/bytes.js";
 import { contentReader, FileAppender, fileKey } from "../../runtime/private-file.js";
 import { removeFile } from "../../runtime/replace-file.js";
@@ -103,12 +104,8 @@ export class BlockFile implements StoredBlock {
   #compressed(key: string): CompressedColumn | undefined {
     const entry = this.#columns[key];
     if (entry === undefined) return undefined;
-    try {
-      const frame = readRange(this.#read, this.#framesAt + entry.at, entry.storedBytes);
-      return crc32(frame) === entry.crc32 ? { coding: entry.coding, bytes: entry.bytes, frame } : undefined;
-    } catch {
-      return undefined;
-    }
+    const frame = orElse(() => readRange(this.#read, this.#framesAt + entry.at, entry.storedBytes), undefined);
+    return frame && crc32(frame) === entry.crc32 ? { coding: entry.coding, bytes: entry.bytes, frame } : undefined;
   }
 }
 

@@ -5,6 +5,7 @@
 
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { Locator } from "../../ports/executor.js";
+import { readerOfBytes } from "../files/read-at.js";
 import type { RemoteObject } from "../model/object-url.js";
 import { Download } from "../objects/download.js";
 import { namingObject } from "../objects/fetch-error.js";
@@ -51,9 +52,7 @@ export function requestSmallSegment(object: RemoteObject): Download {
 export const openSmallSegment = (object: RemoteObject): ByteReader => ({
   read(target, position) {
     try {
-      const part = requestSmallSegment(object).bytes.subarray(position, position + target.length);
-      target.set(part);
-      return part.length;
+      return readerOfBytes(requestSmallSegment(object).bytes)(target, position);
     } catch (error) {
       // The other downloads may have failed too, and the next scan must not inherit that.
       releaseAll();

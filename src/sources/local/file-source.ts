@@ -23,7 +23,7 @@ import { isUrl } from "../model/object-url.js";
 import type { InputFile, Listing, Source, ZoneReason } from "../model/source.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf } from "../reading/sample.js";
-import { describeFile } from "../sampling/describe-file.js";
+import { type DescribeOptions, describeFile } from "../sampling/describe-file.js";
 import { type FileHead, readHeads, sendToHelper } from "../sampling/file-heads.js";
 import { knownFormats } from "../sampling/known-formats.js";
 
@@ -41,15 +41,11 @@ export function holdTemporaryFiles(): void {
   hasTemporaryFiles = true;
 }
 
-export interface SamplingOptions {
+export interface SamplingOptions extends Pick<DescribeOptions, "isTable" | "findsDoubts" | "defersDetection"> {
   /** The value of `--format`. */
   readonly format?: string | undefined;
   /** Number of threads that may read samples. The default is 1. */
   readonly threads?: number | undefined;
-  /** See `DescribeOptions`. */
-  readonly isTable?: boolean;
-  readonly findsDoubts?: boolean;
-  readonly defersDetection?: boolean;
 }
 
 let detect = formatOf;
@@ -88,11 +84,7 @@ export class FileSource implements Source<InputFile> {
       // Files in /proc have content but no size. The second `stat` rules out an empty log that was just written to.
       const seemsEmpty = snapshot.get(path)?.size === 0;
       if (seemsEmpty && readSync(descriptor, Buffer.alloc(1), 0, 1, 0) > 0 && fstatSync(descriptor).size === 0) {
-        throw new InputError(
-          "not-a-file",
-          path,
-          `"${path}" does not report its size. Read it as standard input: - < ${path}`,
-        );
+        throw InputError.about("not-a-file", path, `does not report its size. Read it as standard input: - < ${path}`);
       }
       // A decompressed archive stays open until the process exits.
       const open = (): ReturnType<typeof openArchive> => {
@@ -159,7 +151,7 @@ async function listPattern(written: string): Promise<Listing> {
   if (paths.length + problems.length === 0) {
     const hint = isLikeSource(pattern) ? " To query a cluster, pass --node." : "";
     const problem = stats === undefined ? `matches no file.${hint}` : "has no files.";
-    throw new InputError("no-match", pattern, `"${pattern}" ${problem}`);
+    throw InputError.about("no-match", pattern, problem);
   }
   const prefix = platform.withSlashes(join(directory, "-")).slice(0, -1);
   // With `+`, V8 would keep a concatenation object in addition to each flat string.
@@ -240,7 +232,7 @@ class SmallFile implements InputFile {
 }
 
 const unlistable = (path: string, problem: string): InputError =>
-  new InputError("unreadable", path, `"${path}" ${problem}. Run as a user who can read it, or name other files.`);
+  InputError.about("unreadable", path, `${problem}. Run as a user who can read it, or name other files.`);
 
 function statIfExists(path: string): Stats | undefined {
   try {
@@ -258,8 +250,7 @@ function specialFile(path: string, format: string | undefined): InputFile {
     const sampled = formatOf({ bytes: new Uint8Array(), isWhole: true, referenceMs: Date.now() }, format);
     return { path, locator: fileLocator(path), version: undefined, size: 0, mtimeMs: 0, ...sampled };
   }
-  if (stats.isFile())
-    throw new InputError("changed", path, `"${path}" changed while it was listed. Run the query again.`);
+  if (stats.isFile()) throw InputError.about("changed", path, "changed while it was listed. Run the query again.");
   const advice = stats.isFIFO() ? ` Read a pipe as standard input: - < ${path}` : "";
-  throw new InputError("not-a-file", path, `"${path}" is not a regular file.${advice}`);
+  throw InputError.about("not-a-file", path, `is not a regular file.${advice}`);
 }

@@ -14,13 +14,9 @@ import { listUrl, type ObjectListing } from "../objects/list-objects.js";
 import { objectLocator } from "../reading/open-reader.js";
 import { describeEach, describeObject, exampleFinder, noteOnCopies } from "../sampling/describe-objects.js";
 import { Spool } from "../sampling/spool.js";
-import { holdTemporaryFiles } from "./file-source.js";
+import { holdTemporaryFiles, type SamplingOptions } from "./file-source.js";
 
-export interface ObjectSourceOptions {
-  /** The value of `--format`. */
-  readonly format?: string | undefined;
-  /** See `DescribeOptions`. */
-  readonly findsDoubts?: boolean;
+export interface ObjectSourceOptions extends Pick<SamplingOptions, "format" | "findsDoubts"> {
   readonly extent?: Extent | undefined;
   /** Samples only a few objects, and assumes that the others have the same format. */
   readonly estimates?: boolean | undefined;
@@ -47,7 +43,7 @@ export class ObjectSource implements Source<InputFile> {
     if (known !== undefined) return known;
     const [limits, name, { extent = {} }] = [confinement(), displayName(pattern), this.#options];
     const { objects, note } = await (limits ? listWithin(limits, name, extent) : listPattern(pattern, extent));
-    if (objects.length === 0) throw new InputError("no-match", name, `"${name}" matches no object.`);
+    if (objects.length === 0) throw InputError.about("no-match", name, "matches no object.");
     const named = objects.map((object) => ({ ...object, path: displayName(object.url) }));
     for (const object of named) this.#objects.set(object.path, object);
     const paths = named.map(({ path }) => path);
@@ -103,7 +99,7 @@ function estimating(describe: (object: NamedObject) => Promise<Logs>): typeof de
 
 async function listPattern(url: string, extent: Extent): Promise<ObjectListing> {
   const [name, problem] = [displayName(url), problemWithUrl(url)];
-  if (problem !== undefined) throw new InputError("none", name, `"${name}" ${problem}.`);
+  if (problem !== undefined) throw InputError.about("none", name, `${problem}.`);
   prepareDownloads();
   return await listUrl(url, extent).catch((error: unknown) => {
     throw namingObject(error, name);

@@ -32,6 +32,11 @@ export class InputError extends Error {
     this.code = code;
     this.path = path;
   }
+
+  /** `problem` completes a sentence that starts with the quoted path. */
+  static about(code: InputErrorCode, path: string, problem: string, cause?: unknown): InputError {
+    return new InputError(code, path, `"${path}" ${problem}`, cause);
+  }
 }
 
 /** Whether a name has the form of a cluster source, such as `web:access*`. It could still be a file name. */
@@ -42,11 +47,7 @@ export const isLikeSource = (name: string): boolean =>
 export function refuseToFollowUrls(inputs: readonly string[]): void {
   const [name] = inputs.filter(isUrl).map(displayName);
   if (name === undefined) return;
-  throw new InputError(
-    "none",
-    name,
-    `"${name}" cannot be followed, because it is not a file. Use logmr search --since.`,
-  );
+  throw InputError.about("none", name, "cannot be followed, because it is not a file. Use logmr search --since.");
 }
 
 /** Converts the error of a system call on `path` to an InputError. Other errors are returned unchanged. */
@@ -66,9 +67,9 @@ export function asInputError(error: unknown, path: string): Error {
     return new InputError("unreadable", path, `No permission to read "${path}". Run as a user who can read it.`, error);
   }
   if (code === "ELOOP") {
-    return new InputError("unreadable", path, `"${path}" is a symlink loop. Remove it.`, error);
+    return InputError.about("unreadable", path, "is a symlink loop. Remove it.", error);
   }
-  if (code === "EISDIR") return new InputError("not-a-file", path, `"${path}" is a directory, not a log file.`, error);
+  if (code === "EISDIR") return InputError.about("not-a-file", path, "is a directory, not a log file.", error);
   if (code !== undefined) return new InputError("unreadable", path, `Cannot read "${path}": ${code}.`, error);
   return error instanceof Error ? error : new Error(String(error));
 }

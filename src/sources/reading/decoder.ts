@@ -8,7 +8,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import type { Encoding } from "../../job/manifest.js";
 import type { ByteWindow, FrameTable } from "../../ports/executor.js";
 import { contentReader } from "../../runtime/private-file.js";
-import { decodedText } from "../decoding/decoded-text.js";
+import { type DecodingOptions, decodedText } from "../decoding/decoded-text.js";
 import { serializeError } from "../decoding/decoding-error.js";
 import { PART_BYTES, type Parts, partsFrom, partsOf, type SeekableBytes } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
@@ -19,16 +19,13 @@ import { isBeingWritten } from "../model/quiet-time.js";
 import { ObjectReader, type Piece } from "../objects/object-reader.js";
 import { RingWriter, type SharedRing } from "./block-ring.js";
 
-export interface DecoderStart {
+export interface DecoderStart extends Pick<DecodingOptions, "memoryBytes" | "keys"> {
   readonly path: string;
   readonly encoding: Encoding;
   readonly ring: SharedRing;
   /** The file's position inside `path`, if that is an archive. */
   readonly within?: ByteWindow | undefined;
-  /** Limit on the window of a decompressor, in bytes. */
-  readonly memoryBytes?: number | undefined;
-  /** See `DecodingOptions`. */
-  readonly keys?: readonly string[] | undefined;
+
   /** Set for a kept log. */
   readonly frames?: FrameTable | undefined;
   /** Set if `path` is a URL. */

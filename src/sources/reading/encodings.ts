@@ -144,8 +144,4 @@ async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 const nestedTooDeeply = (path: string): InputError =>
-  new InputError(
-    "unsupported",
-    path,
-    `"${path}" has too many layers of compression. Remove one layer, and query the result.`,
-  );
+  InputError.about("unsupported", path, "has too many layers of compression. Remove one layer, and query the result.");

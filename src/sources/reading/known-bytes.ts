@@ -109,11 +109,11 @@ export const isBinary = (head: Uint8Array): boolean =>
 export function stepOf(path: string, head: Uint8Array): EncodingStep | undefined {
   if (startsWith(head, JOURNAL_MAGIC)) {
     const name = `journal:${path.includes("/") ? path : `./${path}`}`;
-    throw new InputError("unsupported", path, `"${path}" is a systemd journal. Name it as ${name}`);
+    throw InputError.about("unsupported", path, `is a systemd journal. Name it as ${name}`);
   }
   // What follows is a plain page header, or the 32-bit length of an encrypted one.
   if (startsWith(head, "PARE") && (head[4] === 0x15 || head[7] === 0)) {
-    throw new InputError("unsupported", path, `"${path}" is an encrypted Parquet file. Decrypt it first.`);
+    throw InputError.about("unsupported", path, "is an encrypted Parquet file. Decrypt it first.");
   }
   const unsupported = UNSUPPORTED.find(({ magic }) => startsWith(head, magic));
   if (unsupported !== undefined) {

@@ -16,6 +16,7 @@ import { type JsonConverter, jsonConverter } from "../decoding/json-converter.js
 import { jsonFormOf } from "../decoding/json-form.js";
 import { readPastLeadingNuls } from "../decoding/leading-nuls.js";
 import { type Parts, partsFrom } from "../decoding/parts.js";
+import { type ReadAt, readInto } from "../files/read-at.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { isEncoded } from "./known-bytes.js";
 import { takePeeked } from "./stdin-peek.js";
@@ -43,9 +44,8 @@ class StdinReader implements ByteReader {
 
   /** Reads up to `sampleBytes` into {@link sample}. */
   constructor(sampleBytes: number) {
-    const sample = fill(new Uint8Array(sampleBytes), (target) =>
-      target.length === sampleBytes ? readPastLeadingNuls(readBlocking, target) : readBlocking(target),
-    );
+    const read: ReadAt = (target, at) => (at === 0 ? readPastLeadingNuls(readBlocking, target) : readBlocking(target));
+    const sample = readInto(read, 0, Buffer.alloc(sampleBytes));
     this.#hasCarriageReturns = !isEncoded(sample) && hasCarriageReturns(sample);
     this.#sample = this.#hasCarriageReturns ? replaceCarriageReturns(sample) : sample;
   }
@@ -81,7 +81,7 @@ class StdinReader implements ByteReader {
     const form = this.#json === undefined ? jsonFormOf(this.#sample, this.#sample.length < sampleBytes) : undefined;
     if (form === undefined) return;
     this.#json = this.#convert(jsonConverter(form), this.#sample);
-    this.#sample = fill(new Uint8Array(sampleBytes), (target) => this.#readNew(target));
+    this.#sample = readInto((target) => this.#readNew(target), 0, Buffer.alloc(sampleBytes));
   }
 
   *#convert(converter: JsonConverter, head: Uint8Array): Generator<Uint8Array, void> {
@@ -134,17 +134,6 @@ class StdinReader implements ByteReader {
   }
 
   close(): void {}
-}
-
-/** Reads until `block` is full or the input ends. Returns the filled part. */
-function fill(block: Uint8Array, read: (target: Uint8Array) => number): Uint8Array {
-  let filled = 0;
-  while (filled < block.length) {
-    const count = read(block.subarray(filled));
-    if (count === 0) break;
-    filled += count;
-  }
-  return block.subarray(0, filled);
 }
 
 /** An unlinked temporary file, which the operating system reclaims however the process ends. */

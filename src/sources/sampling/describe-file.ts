@@ -247,7 +247,7 @@ async function describeMembers(
       entry.log = await describeMember({ ...member, evidence: { earlier } }, archive.path, options);
   }
   const found = members.map(({ log }) => log);
-  if (found.length === 0) return [new InputError("skipped", archive.path, `"${archive.path}" has no logs.`)];
+  if (found.length === 0) return [InputError.about("skipped", archive.path, "has no logs.")];
   if (binaries.length === 0) return found;
   const note = `Skipped binary files in "${archive.path}": ${nameList(binaries)}.`;
   return found.map((log) => (log instanceof InputError ? log : { ...log, note }));
@@ -267,7 +267,7 @@ async function describeMember(
 function unsupportedMember(path: string, type: string, archivePath: string): InputError {
   const others = shellWord(`${archivePath}/**/*.log`);
   const advice = `Extract "${archivePath}" first, or select the other members with a condition on _file or a glob such as ${others}.`;
-  return new InputError("unsupported", path, `"${path}" is ${type}, which logmr cannot read. ${advice}`);
+  return InputError.about("unsupported", path, `is ${type}, which logmr cannot read. ${advice}`);
 }
 
 /** Returns a function that finds the zone of a member in the newest member of the same log that has evidence of it. */

@@ -19,7 +19,7 @@ import { REQUEST_BYTES } from "../objects/read-ahead.js";
 import type { OpenFile } from "../reading/encodings.js";
 import { objectLocator } from "../reading/open-reader.js";
 import { laterSamplesOf, SAMPLE_BYTES } from "../reading/sample.js";
-import { describeStored, type StoredBytes } from "./describe-file.js";
+import { type DescribeOptions, describeStored, type StoredBytes } from "./describe-file.js";
 import { Spool } from "./spool.js";
 
 /** At 30 ms per request, this stays below the 5,500 requests per second that S3 serves for one prefix. */
@@ -27,11 +27,7 @@ const CONCURRENCY = 96;
 /** The number of file name extensions whose format an estimate detects. */
 const MAX_ESTIMATED_TYPES = 8;
 
-export interface ObjectOptions {
-  /** The value of `--format`. */
-  readonly format: string | undefined;
-  /** See `DescribeOptions`. */
-  readonly findsDoubts?: boolean;
+export interface ObjectOptions extends Pick<DescribeOptions, "format" | "findsDoubts"> {
   /** Without it, an object must be readable in ranges. */
   readonly spool?: Spool | undefined;
   readonly openArchive: (archive: OpenFile) => Promise<OpenArchive>;

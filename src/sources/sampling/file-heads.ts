@@ -2,7 +2,7 @@
  * Detects the formats of many small files on two threads. Opening thousands of files takes longer than scanning them.
  */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { readSync } from "node:fs";
 import { resolve } from "node:path";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { crc32 } from "node:zlib";
@@ -11,11 +11,11 @@ import { isTablePath } from "../../base/rotated-names.js";
 import { blankDoubtsOf } from "../../engine/front/formats.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtime/prestarted-threads.js";
-import { hasCarriageReturns } from "../decoding/carriage-returns.js";
-import { jsonFormOf } from "../decoding/json-form.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
+import { withFile } from "../files/with-file.js";
+import type { FileStat } from "../model/file-state.js";
 import { ZONE_REASONS, type ZoneReason } from "../model/source.js";
-import { isArchive, stepOf } from "../reading/known-bytes.js";
+import { isPlainText } from "../reading/encodings.js";
 import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 import { formatOfWholeText } from "../zones/find-clock-steps.js";
 
@@ -26,12 +26,7 @@ export interface FileHead {
   readonly crc32: number;
 }
 
-interface ListedFile {
-  readonly path: string;
-  readonly size: number;
-  readonly mtimeMs: number;
-  readonly birthtimeMs: number;
-}
+type ListedFile = Pick<FileStat, "size" | "mtimeMs" | "birthtimeMs"> & { readonly path: string };
 
 /** The list of files that the threads share. */
 export interface HeadTask {
@@ -156,12 +151,10 @@ function processFiles({ paths, state, files }: HeadTask, sign: 1 | -1): readonly
 
 function headOf({ path, size, mtimeMs, birthtimeMs }: ListedFile, buffer: Buffer): FileHead | undefined {
   if (size === 0 || size > buffer.length) return undefined;
-  let descriptor: number | undefined;
   try {
-    descriptor = openSync(path, "r");
-    if (readSync(descriptor, buffer, 0, size, 0) < size) return undefined;
+    if (withFile(path, (descriptor) => readSync(descriptor, buffer, 0, size, 0)) < size) return undefined;
     const text = buffer.subarray(0, size);
-    if (!isPlainText(path, text)) return undefined;
+    if (text[0] === 0 || !isPlainText(path, text, true, undefined)) return undefined;
     const origin = { location: resolve(path), times: { mtimeMs, createdMs: birthtimeMs } };
     const sampled = formatOf(
       { bytes: text, isWhole: true, isTable: isTablePath(path), referenceMs: mtimeMs, origin },
@@ -177,15 +170,5 @@ function headOf({ path, size, mtimeMs, birthtimeMs }: ListedFile, buffer: Buffer
   } catch {
     // The full description of the file reports the error.
     return undefined;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
-
-/** Whether a whole file is text that needs no decoding and has no leading NUL bytes. */
-const isPlainText = (path: string, bytes: Uint8Array): boolean =>
-  bytes[0] !== 0 &&
-  stepOf(path, bytes) === undefined &&
-  !isArchive(bytes) &&
-  !hasCarriageReturns(bytes) &&
-  jsonFormOf(bytes, true) === undefined;

@@ -4,11 +4,12 @@
  */
 
 import { getOrCreate } from "../../base/get-or-create.js";
-import { formatByName, RECORD_TIME, runFieldProgram, stepsOf } from "../../engine/front/formats.js";
+import { formatByName, stepsOf } from "../../engine/front/formats.js";
 import { formatWithin } from "../../job/format-segments.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
+import { timeOfLine } from "./line-time.js";
 
 const KIB = 1024;
 /** This much before the start time is read in any case. A file of up to this size is therefore read completely. */
@@ -32,17 +33,11 @@ const DISTANCE_GROWTH = 1.25;
 /** The probes of an object are requests, one after the other. A smaller object is downloaded in less time. */
 export const MIN_REMOTE_SEEK_BYTES = 256 * KIB * KIB;
 const NEWLINE = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
-const TIME: ReadonlySet<string> = new Set([RECORD_TIME]);
 
 /** Returns a function that reads the time of a line near `offset`, in Unix milliseconds. The line has no newline. */
 function timeParser(format: string, offset: number): (line: Uint8Array) => number | undefined {
   const parser = formatByName(formatWithin(format, { start: offset, end: offset + 1 }));
-  return (line) => {
-    const text = line.at(-1) === CARRIAGE_RETURN ? line.subarray(0, -1) : line;
-    const time = runFieldProgram(parser, text, TIME)?.values.get(RECORD_TIME);
-    return typeof time === "bigint" ? Number(time / 1000n) : undefined;
-  };
+  return (line) => timeOfLine(parser, line);
 }
 
 /** Returns the first or last timestamp among the complete lines of `text`, in Unix milliseconds. `offset` is its place in the file. */

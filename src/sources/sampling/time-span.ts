@@ -1,19 +1,18 @@
 /** Finds the times of a log's first and last line, for listings. It reads only the two ends of the file. */
 
 import { definedOnly } from "../../base/defined-only.js";
-import { formatAt, formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
+import { formatAt, formatByName } from "../../engine/front/formats.js";
 import { formatWithin } from "../../job/format-segments.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
 import { readRange } from "../files/read-at.js";
 import { hasTime } from "../model/format-fields.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
+import { timeOfLine } from "./line-time.js";
 
 /** Enough to get past a long stack trace. */
 const END_BYTES = 32 * 1024;
 const NEWLINE = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
-const TIME: ReadonlySet<string> = new Set([RECORD_TIME]);
 
 type TimeSpan = Pick<FileDescription, "firstMs" | "lastMs">;
 
@@ -21,7 +20,7 @@ function* linesOf(text: Uint8Array): Generator<Uint8Array> {
   for (let start = 0; start < text.length; ) {
     const newline = text.indexOf(NEWLINE, start);
     const end = newline < 0 ? text.length : newline;
-    yield text.subarray(start, text[end - 1] === CARRIAGE_RETURN ? end - 1 : end);
+    yield text.subarray(start, end);
     start = end + 1;
   }
 }
@@ -32,8 +31,8 @@ function timeIn(lines: Iterable<Uint8Array>, format: string, offset: number): nu
   if (!hasTime(within)) return undefined;
   const parser = formatByName(within);
   for (const line of lines) {
-    const time = runFieldProgram(parser, line, TIME)?.values.get(RECORD_TIME);
-    if (typeof time === "bigint") return Number(time / 1000n);
+    const timeMs = timeOfLine(parser, line);
+    if (timeMs !== undefined) return timeMs;
   }
   return undefined;
 }

@@ -9,10 +9,11 @@ import { digestOf } from "../../base/digest.js";
 import { orElse } from "../../base/or-else.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
-import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
+import { writePrivateText } from "../../runtime/private-file.js";
 import { exactStat } from "../files/file-identity.js";
 import { isSameOrLonger } from "../files/file-version.js";
 import { readerAt } from "../files/read-at.js";
+import { loadEntries } from "../files/saved-entries.js";
 import type { ExactStats } from "../model/file-state.js";
 import type { TextProof, TextProver } from "./text-proofs.js";
 
@@ -45,7 +46,7 @@ export class FileGenerations implements DerivedState {
 
   constructor(statePath: string) {
     this.#statePath = statePath;
-    this.#files = load(this.#statePath);
+    this.#files = loadEntries<Observation>(statePath, ({ generation }) => typeof generation === "string");
     this.#inodes = byInode(this.#files);
     registerDerived(this);
   }
@@ -182,15 +183,6 @@ const withEpoch = (generation: string, { epoch }: TextProof): string =>
 
 /** Returns the number of leaves that are followed by more text. */
 const leavesIn = (size: number): number => Math.max(0, Math.ceil(size / LEAF_BYTES) - 1);
-
-function load(path: string): Map<string, Observation> {
-  try {
-    const entries = JSON.parse(readPrivateText(path)) as readonly (readonly [string, Observation])[];
-    return new Map(entries.filter(([, { generation }]) => typeof generation === "string"));
-  } catch {
-    return new Map();
-  }
-}
 
 /** Inode numbers are reused, so birth times are compared too, unless the platform reports the change time in their place. */
 function isSameInode(before: Observation, now: FileTimes): boolean {

@@ -11,6 +11,7 @@ import { isPlainText } from "../reading/encodings.js";
 import { formatOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
 import { type KnownFile, keepsFormat, knownAfter, lastLinesOf } from "../sampling/known-formats.js";
 import { SearchedLines } from "../sampling/sample-keys.js";
+import type { FileRequest } from "./slow-reads.js";
 
 /** The search for the last newline goes back this far. */
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -33,15 +34,10 @@ export interface TextState extends Omit<Fingerprint, "offset"> {
   readonly isPresumed: boolean;
 }
 
-export interface TextRequest {
-  readonly path: string;
-  /** The absolute path. */
-  readonly location: string;
-  readonly descriptor: number;
+export interface TextRequest
+  extends Pick<FileRequest, "path" | "location" | "descriptor" | "format" | "excludesPartialLine"> {
   readonly stats: Pick<ExactStats, "size" | "mtimeMs" | "birthtimeMs">;
-  /** The value of `--format`. */
-  readonly format: string | undefined;
-  readonly excludesPartialLine: boolean;
+
   /** Whether to read the whole sample of a file that seems to have only grown. */
   readonly checksSample: boolean;
 }

@@ -1,7 +1,8 @@
 /** Reads the local times of single lines anywhere in a plain file, to search it by time. */
 
-import { formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
+import { formatByName } from "../../engine/front/formats.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
+import { timeOfLine } from "../sampling/line-time.js";
 
 /** A line with a timestamp. `end` is the offset after its newline. */
 export interface TimedLine {
@@ -11,12 +12,12 @@ export interface TimedLine {
   readonly localMs: number;
 }
 
+type Line = { readonly start: number; readonly text: Uint8Array };
+
 /** The first is enough for a few lines, and the second for a long stack trace. */
 const WINDOW_BYTES = [1024, 32 * 1024];
 const PROBES = 16;
 const NEWLINE = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
-const TIME: ReadonlySet<string> = new Set([RECORD_TIME]);
 
 export class LineTimes {
   readonly #read: ReadAt;
@@ -32,24 +33,12 @@ export class LineTimes {
 
   /** Returns the first line that starts at or after an offset, if there is one nearby. */
   from(offset: number): TimedLine | undefined {
-    for (const bytes of WINDOW_BYTES) {
-      for (const line of this.#linesIn(offset, offset + bytes)) {
-        const timed = this.#timed(line);
-        if (timed !== undefined) return timed;
-      }
-    }
-    return undefined;
+    return this.#firstTimed((bytes) => this.#linesIn(offset, offset + bytes));
   }
 
   /** Returns the last line that ends at or before an offset, if there is one nearby. */
   before(offset: number): TimedLine | undefined {
-    for (const bytes of WINDOW_BYTES) {
-      for (const line of [...this.#linesIn(Math.max(0, offset - bytes), offset)].reverse()) {
-        const timed = this.#timed(line);
-        if (timed !== undefined) return timed;
-      }
-    }
-    return undefined;
+    return this.#firstTimed((bytes) => [...this.#linesIn(Math.max(0, offset - bytes), offset)].reverse());
   }
 
   /** Bisects the lines from `first` to `last`. Returns the last line that is earlier than `localMs`, or else `first`. */
@@ -82,16 +71,19 @@ export class LineTimes {
     });
   }
 
-  #timed({ start, text }: { readonly start: number; readonly text: Uint8Array }): TimedLine | undefined {
-    const line = text.at(-1) === CARRIAGE_RETURN ? text.subarray(0, -1) : text;
-    const time = runFieldProgram(this.#format, line, TIME)?.values.get(RECORD_TIME);
-    return typeof time === "bigint"
-      ? { start, end: start + text.length + 1, localMs: Number(time / 1000n) }
-      : undefined;
+  /** Returns the first line with a timestamp in the smallest window that has one. */
+  #firstTimed(linesIn: (windowBytes: number) => Iterable<Line>): TimedLine | undefined {
+    for (const bytes of WINDOW_BYTES) {
+      for (const { start, text } of linesIn(bytes)) {
+        const localMs = timeOfLine(this.#format, text);
+        if (localMs !== undefined) return { start, end: start + text.length + 1, localMs };
+      }
+    }
+    return undefined;
   }
 
   /** Yields the whole lines between two offsets, without their newlines. */
-  *#linesIn(from: number, to: number): Generator<{ readonly start: number; readonly text: Uint8Array }> {
+  *#linesIn(from: number, to: number): Generator<Line> {
     // The previous byte shows whether a line starts at `from`.
     const [base, end] = [Math.max(0, from - 1), Math.min(to, this.#size)];
     const bytes = readRange(this.#read, base, Math.max(0, end - base));

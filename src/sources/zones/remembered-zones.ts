@@ -3,10 +3,9 @@
  * has just been rotated. The file table, the keepers, the feeds and the gap watchers share a thread, and so this state.
  */
 
-import { orElse } from "../../base/or-else.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import { DAY_MS } from "../../base/time-units.js";
-import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
+import { loadEntries, saveEntries } from "../files/saved-entries.js";
 import type { ObservedZone } from "./zone-evidence.js";
 
 export const ZONES_FILE = "log-zones.json";
@@ -24,8 +23,7 @@ class RememberedZones {
 
   constructor(statePath: string) {
     this.#statePath = statePath;
-    const load = () => (JSON.parse(readPrivateText(statePath)) as [string, ObservedZone][]).filter(isEntry);
-    this.#byLog = new Map(orElse(load, []));
+    this.#byLog = loadEntries(statePath, isObserved);
   }
 
   get(location: string): ObservedZone | undefined {
@@ -46,13 +44,11 @@ class RememberedZones {
     this.#isSaveDue = false;
     const newest = [...this.#byLog].sort(([, left], [, right]) => right.atMs - left.atMs).slice(0, MAX_LOGS);
     this.#byLog = new Map(newest);
-    // A full or failing disk must not stop queries.
-    orElse(() => writePrivateText(this.#statePath, JSON.stringify(newest)), undefined);
+    saveEntries(this.#statePath, newest);
   }
 }
 
-const isEntry = ([, { zone, atMs }]: [string, ObservedZone]): boolean =>
-  typeof zone === "string" && Number.isFinite(atMs);
+const isObserved = ({ zone, atMs }: ObservedZone): boolean => typeof zone === "string" && Number.isFinite(atMs);
 
 let remembered: RememberedZones | undefined;
 

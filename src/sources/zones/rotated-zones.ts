@@ -1,6 +1,6 @@
 /** Finds the zone of a log in its other files. They are looked up in the directory, so the result does not depend on the query. */
 
-import { closeSync, lstatSync, openSync, readdirSync, type Stats, statSync } from "node:fs";
+import { lstatSync, readdirSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
@@ -9,6 +9,7 @@ import { orElse } from "../../base/or-else.js";
 import { isCompressedPath, rotationOf, unrotatedPath } from "../../base/rotated-names.js";
 import { EDGE_BYTES, formatAsOf, wallClockOf } from "../../engine/front/formats.js";
 import { readerAt, readRange } from "../files/read-at.js";
+import { withFile } from "../files/with-file.js";
 import { type ObservedZone, zoneByCreation, zoneByModification } from "./zone-evidence.js";
 
 /** Only the newest files of a log are examined. */
@@ -52,16 +53,13 @@ function rotatedFilesIn(directory: string): RotatedFiles["byLog"] {
 
 function readZone(path: string, stats: Stats, format: string, machine: string | undefined): ObservedZone | undefined {
   const { size, mtimeMs, birthtimeMs: createdMs } = stats;
-  const descriptor = openSync(path, "r");
-  try {
+  return withFile(path, (descriptor) => {
     const edgeAt = (start: number): Uint8Array => readRange(readerAt(descriptor), start, Math.min(size, EDGE_BYTES));
     const edges = { bytes: edgeAt(0), end: edgeAt(Math.max(0, size - EDGE_BYTES)) };
     const clock = wallClockOf(formatAsOf(format, mtimeMs), edges);
     const times = { mtimeMs, createdMs };
     return clock && (zoneByModification(clock, times, { machine }) ?? zoneByCreation(clock, times, machine));
-  } finally {
-    closeSync(descriptor);
-  }
+  });
 }
 
 function zoneOfFile(path: string, format: string, machine: string | undefined): ObservedZone | undefined {
