@@ -1,6 +1,7 @@
 /** Calls the console's HTTP API. */
 
 import { signal } from "@preact/signals";
+import { CodedError } from "../../base/coded-error.js";
 import type { ErrorEvent } from "../../service/route.js";
 import { withBackOff } from "./back-off.js";
 
@@ -20,14 +21,12 @@ export function setToken(value: string | null, reason?: string): void {
   token.value = value;
 }
 
-class ApiError extends Error {
-  /** The server's error code, or `offline` if the server did not respond. */
-  readonly code: string;
+/** `code` is the server's error code, or `offline` if the server did not respond. */
+class ApiError extends CodedError<string> {
+  override readonly name = "ApiError";
 
   constructor({ code, message }: Pick<ErrorEvent, "code" | "message">) {
-    super(message);
-    this.name = "ApiError";
-    this.code = code;
+    super(code, message);
   }
 }
 

@@ -1,13 +1,12 @@
 /** Shows both sides of each conflict, and lets the user choose. */
 
 import type { JSX } from "preact";
-import type { Conflict, Side } from "../../base/three-way-merge.js";
+import type { Side } from "../../base/three-way-merge.js";
+import type { EditConflict } from "../dashboards/model.js";
 import { Button } from "./controls.js";
 import { visible } from "./format.js";
 
-interface ConflictProps {
-  readonly conflicts: readonly Conflict[];
-  readonly changedBy?: string | undefined;
+interface ConflictProps extends Pick<EditConflict, "conflicts" | "changedBy"> {
   onChoose(side: Side): void;
 }
 

@@ -2,7 +2,8 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
-import type { Conflict, Side } from "../../base/three-way-merge.js";
+import type { Side } from "../../base/three-way-merge.js";
+import type { Choice, EditConflict } from "../dashboards/model.js";
 import { messageOf } from "./api.js";
 import { ConflictChoice } from "./conflict-choice.js";
 import { QuietButton } from "./controls.js";
@@ -10,12 +11,8 @@ import { inFormWords, type Labels } from "./form-words.js";
 import { visible } from "./format.js";
 import { Problem } from "./parts.js";
 
-/** What someone else has changed too. `version` identifies their version. */
-export interface Conflicts {
-  readonly conflicts: readonly Conflict[];
-  readonly version: string;
-  readonly changedBy?: string | undefined;
-}
+/** What someone else has changed too. */
+export type Conflicts = Omit<EditConflict, "kind">;
 
 /** Makes a form show conflicts instead of a message. */
 export class ConflictError extends Error {
@@ -27,7 +24,7 @@ export class ConflictError extends Error {
   }
 }
 
-interface ModalFormProps {
+export interface ModalFormProps {
   readonly title: string;
   readonly isNarrow?: boolean;
   /** The label of the button that submits. Without it, the form changes nothing. */
@@ -38,22 +35,13 @@ interface ModalFormProps {
   readonly buttons?: ComponentChildren;
   readonly children?: ComponentChildren;
   /** The form shows a rejection. Once the user has settled a {@link ConflictError}, it submits again with `choice`. */
-  onSubmit(data: FormData, choice?: { readonly side: Side; readonly version: string }): Promise<unknown>;
+  onSubmit(data: FormData, choice?: Choice): Promise<unknown>;
   onInput?(data: FormData): void;
   onClose(): void;
 }
 
-export function ModalForm({
-  title,
-  isNarrow,
-  action,
-  labels,
-  buttons,
-  children,
-  onSubmit,
-  onInput,
-  onClose,
-}: ModalFormProps): JSX.Element {
+export function ModalForm(props: ModalFormProps): JSX.Element {
+  const { title, isNarrow, action, labels, buttons, children, onSubmit, onInput, onClose } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [problem, setProblem] = useState<string>();
   const [isBusy, setBusy] = useState(false);

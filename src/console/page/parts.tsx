@@ -21,7 +21,7 @@ interface Children {
 export const Dot = ({ tone }: { readonly tone: Tone }): JSX.Element => <span class={`dot ${tone}`} />;
 
 export const Verdict = (props: Children & { readonly tone: Tone; readonly headline: string }): JSX.Element => (
-  <div class="page-verdict">
+  <div class="page-verdict stack">
     <h1>
       <Dot tone={props.tone} />
       {props.headline}
@@ -32,7 +32,7 @@ export const Verdict = (props: Children & { readonly tone: Tone; readonly headli
 
 export const Card = (props: Children & { readonly title: string; readonly note?: string | false }): JSX.Element => (
   <section class="card page-card">
-    <header>
+    <header class="actions">
       <h2>{props.title}</h2>
       <span class="muted">{props.note}</span>
     </header>

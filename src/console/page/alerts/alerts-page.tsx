@@ -26,7 +26,7 @@ export function AlertsPage(): JSX.Element {
   return (
     <div class="page stack">
       {error === undefined && sorted.length > 0 ? (
-        <div class="alert-top">
+        <div class="alert-top actions">
           <Summary sorted={sorted} />
           <div class="page-check">
             Replay <TimeRange fallback={REPLAYED} />
@@ -55,7 +55,7 @@ export function AlertsPage(): JSX.Element {
       )}
       <SilenceList rules={sorted} />
       {value !== undefined && (
-        <div class="alert-help">
+        <div class="alert-help stack">
           <p class="muted">
             {value.length === 0 && "There are no alert rules yet. "}A new alert can also start from a search in{" "}
             <a href={href("explore")}>Explore</a>, or from a chart.

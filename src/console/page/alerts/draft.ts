@@ -46,16 +46,14 @@ export const newDraft = (text: string, isSql: boolean, inputs: readonly string[]
   isSql,
   text,
   ...(timeZone !== "UTC" && { rest: { labels: {}, timeZone } }),
-  ...{
-    test: "above",
-    limit: "",
-    window: "5m",
-    every: "1m",
-    for: "2m",
-    keepFiringFor: "0",
-    notify: [],
-    description: "",
-  },
+  test: "above",
+  limit: "",
+  window: "5m",
+  every: "1m",
+  for: "2m",
+  keepFiringFor: "0",
+  notify: [],
+  description: "",
 });
 
 function durationText(ms: number): string {
@@ -74,14 +72,12 @@ export function draftOf(rule: AlertRule): Draft {
   const { above, below } = condition.kind === "threshold" || isSql ? condition : {};
   const unbounded = condition.kind === "anomaly" || condition.kind === "new-pattern" ? condition.kind : "rows";
   return {
-    ...{
-      name,
-      sources: rule.sources.map(sourceOf),
-      isSql,
-      text: isSql ? condition.sql : condition.search,
-      notify,
-      description,
-    },
+    name,
+    sources: rule.sources.map(sourceOf),
+    isSql,
+    text: isSql ? condition.sql : condition.search,
+    notify,
+    description,
     test: above !== undefined ? "above" : below !== undefined ? "below" : unbounded,
     limit: String(above ?? below ?? ""),
     window: isSql && condition.ignoresWindow === true ? "" : durationText(rule.windowMs),

@@ -9,7 +9,7 @@ import type { BacktestEvent } from "../../routes/alerts.js";
 import { Button, LinkButton, QuietButton } from "../controls.js";
 import { count, counted } from "../format.js";
 import { href, setParams } from "../location.js";
-import { Dot } from "../parts.js";
+import { Caveats, Dot } from "../parts.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
 import { useEvents } from "../use-stream.js";
@@ -58,14 +58,7 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
   return (
     <div class="alert-details">
       <div class="stack">
-        {[reason, note].map(
-          (text) =>
-            text !== null && (
-              <p key={text} class="page-note">
-                {text}
-              </p>
-            ),
-        )}
+        <Caveats noteLines={{ shown: [reason, note].filter((text) => text !== null), more: [] }} />
         <AlertOrigin listed={listed} />
         <Replay listed={listed} />
         {labeled.length > 0 && <h2>{counted(labeled.length, "current alert")}</h2>}

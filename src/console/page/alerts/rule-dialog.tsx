@@ -132,7 +132,7 @@ export function RuleDialog({ files = [], ...props }: RuleDialogProps): JSX.Eleme
       {showsYaml ? (
         <pre class="code">{rules}</pre>
       ) : (
-        <section class="card rule-replay" aria-label="Replay">
+        <section class="card rule-replay stack" aria-label="Replay">
           <p role="status">
             {visible(
               (error && inFormWords(error, RULE_LABELS)) ??

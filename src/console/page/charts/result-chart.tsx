@@ -34,7 +34,7 @@ function OverTime({ chart, context }: Props<TimeChart>): JSX.Element {
   const isCompared = series.some(({ earlier }) => earlier !== null);
   return (
     <figure class="column">
-      <figcaption class="caption">
+      <figcaption class="actions caption">
         <b>{visible(title)}</b>
         <span class="grow">per {widthText(chart.width)}</span>
         {context.shiftMs !== undefined && (
@@ -72,7 +72,7 @@ function ByLabel({ chart, context }: Props<FigureChart>): JSX.Element {
   const { kind, title, figures, totalFigures } = chart;
   return (
     <figure class="column">
-      <figcaption class="caption">
+      <figcaption class="actions caption">
         <b>{visible(title)}</b>
         {figures.length < totalFigures && `${figures.length} of ${count(totalFigures)}`}
       </figcaption>

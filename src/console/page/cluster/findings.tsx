@@ -64,7 +64,7 @@ export function Findings({ value, error }: Polled<Diagnosis>): JSX.Element {
 export const KeptLogs = ({ sources }: Pick<Diagnosis, "sources">): JSX.Element => (
   <Card title="Kept logs" note="compressed size">
     {sources.map((kept) => (
-      <div key={kept.source} class="overview-kept">
+      <div key={kept.source} class="overview-kept stack">
         <p>
           <b>{kept.source}</b>: {storageText(kept)}
         </p>

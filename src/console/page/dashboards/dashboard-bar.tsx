@@ -76,7 +76,7 @@ export const DashboardBar = ({
   readonly dashboard: Dashboard;
   readonly loaded: Panels;
 }): JSX.Element => (
-  <div class="search-bar">
+  <div class="search-bar inline">
     {dashboard.variables?.map((name) => (
       <Variable key={name} name={name} found={loaded.values.get(name)} />
     ))}

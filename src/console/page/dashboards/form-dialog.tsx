@@ -1,11 +1,11 @@
 /** A modal form that saves a dashboard. What was typed stays until a save succeeds, also after a reload. */
 
-import { type ComponentChildren, createContext, type JSX } from "preact";
+import { createContext, type JSX } from "preact";
 import { useContext, useState } from "preact/hooks";
 import type { Choice } from "../../dashboards/model.js";
 import { readDraft, writeDraft } from "../drafts.js";
 import { DASHBOARD_LABELS } from "../form-words.js";
-import { ModalForm } from "../modal-form.js";
+import { ModalForm, type ModalFormProps } from "../modal-form.js";
 
 /** Returns the trimmed text of a field, or undefined if it is empty. */
 export type FormValues = (name: string) => string | undefined;
@@ -14,16 +14,13 @@ export type FormValues = (name: string) => string | undefined;
 export const listOf = (text: string | undefined): readonly string[] | undefined =>
   text?.match(/(?:\{[^}]*\}|[^,])+/g)?.flatMap((item) => item.trim() || []);
 
-interface FormDialogProps {
-  readonly title: string;
+interface FormDialogProps extends Pick<ModalFormProps, "title" | "action" | "children" | "onClose"> {
   readonly intro?: string;
-  /** The label of the button that submits. */
-  readonly action: string;
+
   /** Identifies the draft of the form. */
   readonly draftKey: string;
-  readonly children?: ComponentChildren;
+
   onSubmit(values: FormValues, choice: Choice | undefined): Promise<unknown>;
-  onClose(): void;
 }
 
 /** The texts of the fields by name, as they were before a reload. */

@@ -25,7 +25,7 @@ import { stampOf } from "../times.js";
 
 const MAX_NAMED_REST = 20;
 
-interface ChartProps<Drawn extends Chart> {
+export interface ChartProps<Drawn extends Chart> {
   readonly chart: Drawn;
   readonly context: ChartContext;
   readonly event: PanelEvent;

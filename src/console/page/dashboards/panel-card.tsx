@@ -21,7 +21,7 @@ import { save } from "../save.js";
 import { rangeParams } from "../time-range.js";
 import { zoneName, zoneOffsetMs, zoneOption } from "../times.js";
 import { toast } from "../toast.js";
-import { CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel-body.js";
+import { type ChartProps, CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel-body.js";
 import type { PanelResult } from "./use-panels.js";
 
 const DEFAULT_ROWS = 100;
@@ -178,13 +178,10 @@ function Caveats({ event }: { readonly event: PanelEvent }): JSX.Element | null 
   );
 }
 
-interface ContentProps {
+interface ContentProps extends Omit<ChartProps<Chart>, "chart"> {
   readonly panel: Panel;
-  readonly event: PanelEvent;
   readonly built: Charts;
-  readonly context: ChartContext;
   readonly showsRows: boolean;
-  readonly title: string;
 }
 
 function Content({ panel, built: { kind, charts, problem }, showsRows, ...props }: ContentProps): JSX.Element {

@@ -6,6 +6,7 @@ import type { IdentifiedPanel as Panel } from "../../../analysis/dashboards/pane
 import { visible } from "../format.js";
 import { MenuItem } from "../popover.js";
 import { PanelCard } from "./panel-card.js";
+import type { Layout } from "./use-layout.js";
 import { type Panels, queryKey } from "./use-panels.js";
 
 const COLUMNS = 12;
@@ -13,9 +14,7 @@ const MIN_WIDTH = 2;
 
 const widthOf = ({ width, chart }: Panel): number => width ?? (chart === "stat" ? 3 : 6);
 
-export interface Editing {
-  /** Saves these panels. `undoable` describes a change that the user may want to undo. */
-  change(panels: readonly Panel[], undoable?: string): void;
+export interface Editing extends Pick<Layout, "change"> {
   edit(panel: Panel): void;
 }
 
@@ -49,17 +48,13 @@ function useVisibility(keys: readonly string[], ids: string, onVisible: GridProp
 const moved = (panels: readonly Panel[], from: number, to: number): readonly Panel[] =>
   panels.toSpliced(from, 1).toSpliced(to, 0, ...panels.slice(from, from + 1));
 
-function Edits({
-  panels,
-  panel,
-  index,
-  editing,
-}: {
-  panels: readonly Panel[];
-  panel: Panel;
-  index: number;
-  editing: Editing;
-}): JSX.Element {
+interface EditsProps extends Pick<GridProps, "panels"> {
+  readonly panel: Panel;
+  readonly index: number;
+  readonly editing: Editing;
+}
+
+function Edits({ panels, panel, index, editing }: EditsProps): JSX.Element {
   const width = widthOf(panel);
   const resize = (to: number): void => editing.change(panels.with(index, { ...panel, width: to }));
   return (

@@ -21,13 +21,8 @@ interface LaneProps {
   xOf(ms: number): number;
 }
 
-export function DurationLane({
-  durations: { event, route, error, withoutErrors },
-  bottom,
-  height,
-  isNarrow,
-  xOf,
-}: LaneProps): JSX.Element {
+export function DurationLane({ durations, bottom, height, isNarrow, xOf }: LaneProps): JSX.Element {
+  const { event, route, error, withoutErrors } = durations;
   const name = `${isNarrow ? "p95" : "Response time, p95"}${withoutErrors ? " without errors" : ""}`;
   if (event === undefined) return <text y={bottom - height - 4}>{`${name}: ${error ?? "reading…"}`}</text>;
   const gap = gapOf(event.coverage);

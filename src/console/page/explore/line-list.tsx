@@ -58,15 +58,8 @@ function NoticeRow({ tone, message, skipped }: Notice): JSX.Element {
   );
 }
 
-export function LineList({
-  count,
-  itemAt,
-  style,
-  anchorIndex,
-  onRange,
-  onReading,
-  children,
-}: LineListProps): JSX.Element {
+export function LineList(props: LineListProps): JSX.Element {
+  const { count, itemAt, style, anchorIndex, onRange, onReading, children } = props;
   const { scroller, virtualizer } = useVirtualizer(count);
   const anchor = anchorIndex === undefined ? undefined : itemAt(anchorIndex);
   const anchorKey = anchor !== undefined && "raw" in anchor ? keyOf(anchor) : undefined;

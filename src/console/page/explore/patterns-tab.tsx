@@ -18,17 +18,13 @@ import { openAround } from "./view.js";
 
 const PAGE_PATTERNS = 200;
 
-function PatternRow({
-  pattern,
-  total,
-  index,
-  narrowing,
-}: {
+interface PatternRowProps extends Pick<PatternsProps, "narrowing"> {
   readonly pattern: Pattern;
   readonly total: number;
   readonly index: number;
-  readonly narrowing: Narrowing | undefined;
-}): JSX.Element {
+}
+
+function PatternRow({ pattern, total, index, narrowing }: PatternRowProps): JSX.Element {
   const { level, lines, firstSeen, counts, first, search } = pattern;
   const [isOpen, setOpen] = useState(false);
   const timeMs = firstSeen === null ? null : Date.parse(firstSeen);

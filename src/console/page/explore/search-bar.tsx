@@ -36,7 +36,7 @@ function Sources(): JSX.Element {
 }
 
 export const SearchBar = ({ result }: { readonly result: SearchResult }): JSX.Element => (
-  <div class="search-bar">
+  <div class="search-bar inline">
     <Sources />
     <SearchBox result={result} />
     <TimeRange

@@ -62,13 +62,9 @@ function noteOnEnd(endMs: number): string {
     : `The range counts back from ${newest}`;
 }
 
-function CoverageLine({
-  result,
-  silences,
-}: {
-  readonly result: SearchResult;
-  readonly silences: readonly Silence[];
-}): JSX.Element {
+type CoverageProps = Pick<TimelineProps, "result"> & { readonly silences: readonly Silence[] };
+
+function CoverageLine({ result, silences }: CoverageProps): JSX.Element {
   const { counts, start, progress, phase, isCounted } = result;
   if (counts === undefined || !isCounted) {
     const read = progress === undefined ? "" : `: ${bytes(progress.doneBytes)} of ${bytes(progress.totalBytes)}`;

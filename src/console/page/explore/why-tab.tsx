@@ -185,7 +185,7 @@ function Differences({ result, focus }: { readonly result: Result; readonly focu
           <Difference key={index} finding={finding} isOrigin={finding === origin} />
         ))}
       </ul>
-      <p class="remarks">
+      <p class="remarks actions">
         {shown.length < all.length && (
           <LinkButton onClick={() => setShowsAll(true)}>{all.length - shown.length} more</LinkButton>
         )}
@@ -307,7 +307,7 @@ export function WhyTab({ question: { focus, interval, incident, body }, spikes, 
       {request.phase === "failed" && <Pending request={request} doing="" />}
       {incident && <ChainSteps incident={incident} />}
       {result && <Differences result={result} focus={isSearchable ? focus : "all"} />}
-      <p class="remarks">
+      <p class="remarks actions">
         {other &&
           select(`Another spike: ${NOUNS[other.focus]}s, ${spanOf(other.interval)}`, other.interval, other.focus)}
         {interval === undefined && <span>Drag over the histogram to compare any part of it.</span>}
