@@ -1,7 +1,6 @@
 /** Shows instants on the clock of a time zone. */
 
-import { timestampParts } from "../engine/time/calendar.js";
-import { offsetOfMoment, offsetsOf, timeZoneNamed } from "../engine/time/time-zone.js";
+import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../engine/front/time.js";
 
 /** Returns `2026-03-02 10:15:30` for Unix microseconds. Without a known zone, that is UTC. */
 export function clockText(micros: bigint, zone: string | undefined): string {

@@ -1,10 +1,7 @@
 /** Adds a file's computed fields to what `logmr detect` shows. */
 
 import { sqlName } from "../base/sql-text.js";
-import { actorOrigins } from "../engine/formats/canonical/actor-origins.js";
-import { canonicalOrigins } from "../engine/formats/canonical/sources.js";
-import { formatByName } from "../engine/formats/definitions/formats.js";
-import { columnExamples } from "../engine/formats/inference/column-examples.js";
+import { actorOrigins, canonicalOrigins, columnExamples, formatByName } from "../engine/front/formats.js";
 import type { ResultTable } from "../job/result.js";
 import { allComputedNames } from "../planner/columns/computed-fields.js";
 import type { DetectedFile } from "./query-client.js";

@@ -58,10 +58,8 @@ function fitAnswer(answer: Answer): object {
     if (fits(whole)) return whole;
   }
   const length = Math.min(...TEXT_LENGTHS);
-  return render(
-    partitionPoint(answer.items - 1, (index) => fits(render(index + 1, length))),
-    length,
-  );
+  const fitting = partitionPoint(answer.items - 1, (index) => fits(render(index + 1, length)));
+  return render(fitting, length);
 }
 
 function describeCoverage({ status, notes, leftOut }: Answer): object {

@@ -120,7 +120,7 @@ export { synonymsOf } from "../formats/model/synonyms.js";
 export { fieldExamples } from "../formats/parsing/field-examples.js";
 export { startOfOpenCrash } from "../formats/parsing/open-crash.js";
 export type { FieldValue } from "../formats/parsing/parse-line.js";
-export { runFieldProgram } from "../formats/parsing/parse-line.js";
+export { lineTime, runFieldProgram } from "../formats/parsing/parse-line.js";
 export { isContinuation, recordsOf } from "../formats/parsing/split-records.js";
 export { wrapperReader } from "../formats/parsing/unwrap-line.js";
 export { whyUnparsed } from "../formats/parsing/why-unparsed.js";

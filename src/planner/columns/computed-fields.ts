@@ -8,10 +8,16 @@ import {
   filesPatternOf,
   matchesFile,
 } from "../../engine/front/formats.js";
-import { type AppliedFields, call, checkFieldSet, computedNamesOf, definitionQuery } from "../../engine/front/sql.js";
+import {
+  type AppliedFields,
+  call,
+  checkFieldSet,
+  columnNamesOf,
+  computedNamesOf,
+  definitionQuery,
+} from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
 import type { Expression, RecordKey } from "../../engine/plan.js";
-import { columnNamesOf } from "../../engine/sql/compile-query.js";
 import { filesOf, type QueryParameters, type QueryState } from "./query-state.js";
 
 type Files = Pick<QueryState, "formats" | "traitsOf" | "filesByFrom"> & {

@@ -7,9 +7,9 @@ import { getOrCreate } from "../../base/get-or-create.js";
 import { formatByName, stepsOf } from "../../engine/front/formats.js";
 import { formatWithin } from "../../job/format-segments.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
+import { timeOfLine } from "../model/line-time.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
-import { timeOfLine } from "./line-time.js";
 
 const KIB = 1024;
 /** This much before the start time is read in any case. A file of up to this size is therefore read completely. */

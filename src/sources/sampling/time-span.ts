@@ -6,9 +6,9 @@ import { formatWithin } from "../../job/format-segments.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
 import { readRange } from "../files/read-at.js";
 import { hasTime } from "../model/format-fields.js";
+import { timeOfLine } from "../model/line-time.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
-import { timeOfLine } from "./line-time.js";
 
 /** Enough to get past a long stack trace. */
 const END_BYTES = 32 * 1024;

@@ -2,7 +2,7 @@
 
 import { formatByName } from "../../engine/front/formats.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
-import { timeOfLine } from "../sampling/line-time.js";
+import { timeOfLine } from "../model/line-time.js";
 
 /** A line with a timestamp. `end` is the offset after its newline. */
 export interface TimedLine {

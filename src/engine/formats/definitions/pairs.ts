@@ -18,7 +18,7 @@ import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
 import { withPrefix } from "../model/spec-syntax.js";
 import { bareSecondsOf, QUOTED, secondsPattern } from "./bare-seconds.js";
-import { requestParts } from "./known/request-log.js";
+import { requestParts } from "./request-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
 export const PAIR_KEY = new RegExp(`^${KEY}$`);

@@ -16,7 +16,7 @@ import {
   fieldNamed,
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
-import { requestParts } from "./known/request-log.js";
+import { requestParts } from "./request-log.js";
 
 const PATTERN_PREFIX = "re:";
 

@@ -102,16 +102,8 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
   ),
   documented(
     ["epoch_ms(time)", "Milliseconds since 1970.", "epoch_ms(TIMESTAMP '1970-01-01 00:00:01.5')", "1500"],
-    inKernels(
-      strictFunction(
-        "epoch_ms",
-        ["timestamp"],
-        "i64",
-        (time) =>
-          // Rounds toward zero even before 1970, as DuckDB does.
-          time / 1000n,
-      ),
-    ),
+    // Rounds toward zero even before 1970, as DuckDB does.
+    inKernels(strictFunction("epoch_ms", ["timestamp"], "i64", (time) => time / 1000n)),
   ),
   documented(
     ["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"],

@@ -118,7 +118,7 @@ const groupKeysOf = (select: SyntaxSelect): readonly SyntaxExpression[] =>
 const isPlain = ({ distinct, orderBy, limit, offset }: SyntaxSelect): boolean =>
   !distinct && orderBy.length === 0 && limit === null && offset === 0;
 
-/** Describes an output column to the enclosing query.  */
+/** Describes an output column to the enclosing query. */
 function columnOf(
   binder: ExpressionBinder,
   { name, expression: { type } }: OutputColumn,

@@ -9,8 +9,8 @@ import {
   fieldsNamed,
   type RecordField,
 } from "../../model/format.js";
+import { CLIENT_PARTS, converted, integer, MILLISECONDS, word } from "../request-log.js";
 import { ABSOLUTE_REQUEST_PARTS, REQUEST_PARTS } from "./access-log.js";
-import { CLIENT_PARTS, converted, integer, MILLISECONDS, word } from "./request-log.js";
 
 const skipped: FieldOperation = { kind: "until", delimiter: " ", field: null };
 const space: FieldOperation = { kind: "literal", text: " " };

@@ -1,8 +1,8 @@
 /** Envoy access logs: the default format, and Istio's, which adds connection details. */
 
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../../model/format.js";
+import { converted, integer, MILLISECONDS, word } from "../request-log.js";
 import { REQUEST_PARTS } from "./access-log.js";
-import { converted, integer, MILLISECONDS, word } from "./request-log.js";
 
 const quoted = (field: string | null, mayEnd = false): FieldOperation => ({
   kind: "value",

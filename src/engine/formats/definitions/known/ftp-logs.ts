@@ -1,7 +1,7 @@
 /** Transfer logs of ProFTPD, vsftpd, wu-ftpd and Pure-FTPd. */
 
 import { CLIENT_WITHOUT_PORT, type Format, fieldsNamed } from "../../model/format.js";
-import { integer, word } from "./request-log.js";
+import { integer, word } from "../request-log.js";
 
 /** See xferlog(5). Spaces in file names are logged as `_`. */
 export const XFERLOG: Format = {

@@ -4,9 +4,9 @@ import { lazy } from "../../../../base/lazy.js";
 import type { Detector } from "../../model/detector.js";
 import { type FieldOperation, type Format, fieldNamed } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
+import { converted, word } from "../request-log.js";
 import { templateFormat } from "../templates/template.js";
 import { COMBINED } from "./access-log.js";
-import { converted, word } from "./request-log.js";
 
 const space: FieldOperation = { kind: "literal", text: " " };
 

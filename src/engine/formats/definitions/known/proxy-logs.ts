@@ -12,8 +12,8 @@ import {
   type KeyedField,
 } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
+import { CLIENT_PARTS, converted, integer, MILLISECONDS, word } from "../request-log.js";
 import { ABSOLUTE_REQUEST_PARTS } from "./access-log.js";
-import { CLIENT_PARTS, converted, integer, MILLISECONDS, word } from "./request-log.js";
 
 const part = (field: string | null): FieldOperation => ({ kind: "until", delimiter: "/", field });
 

@@ -12,7 +12,7 @@ import {
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
-import { requestParts } from "../known/request-log.js";
+import { requestParts } from "../request-log.js";
 import { parseApacheTemplate } from "./apache-template.js";
 import { withoutDirective } from "./log-directive.js";
 import { parseNginxTemplate } from "./nginx-template.js";

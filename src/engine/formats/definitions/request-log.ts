@@ -1,6 +1,6 @@
 /** Helpers for defining request log formats, whose fields are separated by spaces. */
 
-import type { Conversion, Derivation, FieldOperation } from "../../model/format.js";
+import type { Conversion, Derivation, FieldOperation } from "../model/format.js";
 
 export const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
 export const integer = (field: string): FieldOperation => ({ kind: "integer", delimiter: " ", mayEnd: false, field });
