@@ -29,7 +29,7 @@ const columnsIn = (zone: string | undefined): readonly ListingColumn<JobStatus>[
 ];
 
 /** The phase has a column only while a job runs. */
-export const jobColumnsFor = (jobs: readonly JobStatus[]): readonly ListingColumn<JobStatus>[] =>
+const jobColumnsFor = (jobs: readonly JobStatus[]): readonly ListingColumn<JobStatus>[] =>
   jobs.some(({ phase }) => phase !== undefined)
     ? columnsIn(userZone()).toSpliced(-2, 0, { name: "phase", type: "string", value: phaseText, isKey: true })
     : columnsIn(userZone());

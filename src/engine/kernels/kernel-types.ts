@@ -15,12 +15,4 @@ export type CompareKernel = (
 
 export type PairKernel = (left: VectorAddress, right: VectorAddress, out: VectorAddress, rows: number) => void;
 
-export type UpdateKernel = (
-  groups: Address,
-  selection: Address,
-  count: number,
-  column: VectorAddress,
-  offset: number,
-) => void;
-
 export type MergeKernel = (groups: Address, sources: Address, count: number, offset: number) => void;
