@@ -13,3 +13,15 @@ export function getOrCreate<Key, Value>(
   map.set(key, value);
   return value;
 }
+
+/** Like {@link getOrCreate}, for a cache that starts over once it has `maxSize` entries. */
+export const getOrCache = <Key, Value>(
+  cache: Map<Key, Value>,
+  maxSize: number,
+  key: Key,
+  create: () => NoInfer<Value>,
+): Value =>
+  getOrCreate(cache, key, () => {
+    if (cache.size >= maxSize) cache.clear();
+    return create();
+  });

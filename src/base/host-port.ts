@@ -1,6 +1,7 @@
 /** Parses and formats `HOST:PORT` addresses. An IPv6 host is written in brackets. */
 
 import { isIPv6 } from "node:net";
+import { succeeds } from "./or-else.js";
 
 export interface HostPort {
   readonly host: string;
@@ -20,14 +21,7 @@ export function parseHostPort(text: string): HostPort {
   return { host, port };
 }
 
-export function isHostPort(text: string): boolean {
-  try {
-    parseHostPort(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const isHostPort = (text: string): boolean => succeeds(() => parseHostPort(text));
 
 export const formatHostPort = ({ host, port }: HostPort): string =>
   host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;

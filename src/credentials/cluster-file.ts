@@ -16,6 +16,7 @@ import {
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import { nodeId } from "../base/ids.js";
+import { orElse } from "../base/or-else.js";
 import type { Epoch } from "../cluster/membership/epoch.js";
 import { createIssuer } from "./certificates.js";
 import { parseStay } from "./restricted-identity.js";
@@ -132,11 +133,7 @@ function isIntact(file: Omit<ClusterFile, "cluster">): boolean {
 }
 
 function fieldsOf(text: string): Readonly<Record<string, unknown>> {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw new Error("it is not valid JSON");
-  }
+  const value: unknown = orElse(() => JSON.parse(text), undefined);
+  if (value === undefined) throw new Error("it is not valid JSON");
   return typeof value === "object" && value !== null ? { ...value } : {};
 }

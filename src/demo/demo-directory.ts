@@ -20,6 +20,7 @@ import {
 import { dirname, join } from "node:path";
 import { messageOf } from "../base/message-of.js";
 import { CommandError, EXIT } from "../client/exit-codes.js";
+import { withFile } from "../runtime/with-file.js";
 import { DEMO_DASHBOARDS } from "./demo-dashboards.js";
 import type { LogText } from "./incident.js";
 
@@ -113,10 +114,6 @@ export class DemoDirectory {
 const markerLine = (file: string, head: string): string => `${file} ${head.replaceAll("\n", " ")}`;
 
 function headOf(path: string): string {
-  const [descriptor, head] = [openSync(path, "r"), Buffer.alloc(HEAD_BYTES)];
-  try {
-    return head.toString("latin1", 0, readSync(descriptor, head));
-  } finally {
-    closeSync(descriptor);
-  }
+  const head = Buffer.alloc(HEAD_BYTES);
+  return withFile(path, (descriptor) => head.toString("latin1", 0, readSync(descriptor, head)));
 }

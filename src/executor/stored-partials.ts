@@ -36,6 +36,7 @@ import {
 } from "../ports/stored-partial.js";
 import { type ContentReader, contentReader, DecryptionError, fileKey } from "../runtime/private-file.js";
 import { isSealedFile, MIN_FILE_BYTES, readSealedFile, SealedFileWriter } from "../runtime/sealed-file.js";
+import { withFile } from "../runtime/with-file.js";
 
 /** Writes a partial to a draft file. Returns undefined, and leaves no file, if the partial is small or there is no space for it. */
 export function writePartial(
@@ -78,12 +79,9 @@ function readPartial({ key, path }: StoredPartial): Uint8Array {
 /** Lets `read` read a few bytes of a partial without loading or verifying the rest of its file. */
 export function peekAt<Result>(partial: PartialSource, read: (bytes: PartialBytes) => Result): Result {
   if (partial instanceof Uint8Array) return read(partial);
-  const file = openSync(partial.path, "r");
-  try {
-    return read(new SummedFile(file, { key: partial.key, bytes: partial.bytes }, false));
-  } finally {
-    closeSync(file);
-  }
+  return withFile(partial.path, (file) =>
+    read(new SummedFile(file, { key: partial.key, bytes: partial.bytes }, false)),
+  );
 }
 
 export const bytesOf = (partials: readonly PartialSource[]): number =>
@@ -207,19 +205,17 @@ function absorbStored(
   shares: readonly GroupBucket[],
   isChecked: boolean,
 ): boolean {
-  let file: number | undefined;
   try {
-    file = openSync(partial.path, "r");
-    const source = validSource(accumulator, file, partial, isChecked);
-    accumulator.absorbFrom(source, shares);
-    return source.isIntact(partial.key);
+    return withFile(partial.path, (file) => {
+      const source = validSource(accumulator, file, partial, isChecked);
+      accumulator.absorbFrom(source, shares);
+      return source.isIntact(partial.key);
+    });
   } catch (error) {
     // If the file is intact, the peer sent an invalid partial, and would send it again.
     if (error instanceof PartialError && partial.isReceived && isSealedFile(partial.key, partial.path)) throw error;
     if (error instanceof PartialError || isSystemError(error)) return false;
     throw error;
-  } finally {
-    if (file !== undefined) closeSync(file);
   }
 }
 

@@ -15,3 +15,13 @@ export interface Random {
   /** Uniform in [0, 1). */
   next(): number;
 }
+
+/** Calls `run` every `intervalMs`, until the result is called. `run` may do that itself. */
+export function repeatEvery(clock: Pick<Clock, "setTimer">, intervalMs: number, run: () => void): Cancel {
+  const fire = (): void => {
+    cancel = clock.setTimer(intervalMs, fire);
+    run();
+  };
+  let cancel = clock.setTimer(intervalMs, fire);
+  return () => cancel();
+}

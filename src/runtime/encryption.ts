@@ -6,6 +6,7 @@
 
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from "node:crypto";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { succeeds } from "../base/or-else.js";
 
 /** 256 bits as lowercase hex. It is plain data, so that it can be sent to other threads. */
 export type Key = string;
@@ -46,12 +47,7 @@ export function decryptBlock(key: Buffer, nonce: Buffer, block: Uint8Array): Buf
   const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
   decipher.setAuthTag(block.subarray(-TAG_BYTES));
   const content = decipher.update(block.subarray(0, -TAG_BYTES));
-  try {
-    decipher.final();
-  } catch {
-    return undefined;
-  }
-  return content;
+  return succeeds(() => decipher.final()) ? content : undefined;
 }
 
 /** The size that encryption adds to a value. */

@@ -1,6 +1,8 @@
-import { closeSync, existsSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeSync } from "node:fs";
+import { existsSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { succeeds } from "../base/or-else.js";
 import { platform } from "./platform.js";
+import { closing, withFile } from "./with-file.js";
 
 /** Suffix of the temporary files that {@link replaceFile} creates. */
 const UNFINISHED = /\.\d+\.new$/;
@@ -20,12 +22,7 @@ export function replaceFile(path: string, content: Uint8Array | string, mode: nu
 
 /** Flushes a file or the entries of a directory. Throws the system error. */
 export function syncToDisk(path: string): void {
-  const descriptor = openSync(path, "r");
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
+  withFile(path, fsyncSync);
 }
 
 /**
@@ -39,30 +36,20 @@ export function removeUnfinished(directory: string): void {
 
 /** Overwrites the start of a file without allocating disk space. A write within one sector is atomic. */
 export function overwriteFile(path: string, content: string): void {
-  const file = openSync(path, "r+");
-  try {
+  closing(openSync(path, "r+"), (file) => {
     writeSync(file, content);
     fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
+  });
 }
 
 function writeDurably(path: string, bytes: Uint8Array, mode: number): void {
-  const file = openSync(path, "w", mode);
-  try {
+  closing(openSync(path, "w", mode), (file) => {
     for (let written = 0; written < bytes.length; ) written += writeSync(file, bytes, written);
     fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
+  });
 }
 
 /** Removes a file if possible. For temporary files, which are cleaned up at the next start otherwise. */
 export function removeFile(path: string): void {
-  try {
-    rmSync(path, { force: true });
-  } catch {
-    return;
-  }
+  succeeds(() => rmSync(path, { force: true }));
 }

@@ -1,10 +1,11 @@
 /** Locates the first line of a local query that did not parse. */
 
-import { closeSync, openSync } from "node:fs";
+import { orElse } from "../../base/or-else.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
 import { formatByName, shortName, whyUnparsed } from "../../engine/front/formats.js";
 import { POSITION_FILE_BYTES } from "../../engine/plan.js";
 import type { ScanCounters } from "../../job/result.js";
+import { withFile } from "../../runtime/with-file.js";
 import { readerAt } from "../../sources/files/read-at.js";
 import type { InputFile } from "../../sources/local/inputs.js";
 import type { UnparsedLines } from "../query-client.js";
@@ -37,17 +38,12 @@ export function leftOutOf(
 /** Returns the number of the line at a byte offset, or undefined if the offset is too large or the file is gone. */
 function lineAt({ locator }: InputFile, offset: number): number | undefined {
   if (offset > MAX_COUNTED_BYTES) return undefined;
-  let descriptor: number | undefined;
-  try {
-    descriptor = openSync(locator.path, "r");
+  const count = (descriptor: number): number | undefined => {
     const text = Buffer.alloc(offset);
     if (readerAt(descriptor, locator.within?.start, locator.within?.key)(text, 0) < offset) return undefined;
     let line = 1;
     for (let at = text.indexOf(NEWLINE); at >= 0; at = text.indexOf(NEWLINE, at + 1)) line += 1;
     return line;
-  } catch {
-    return undefined;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
-  }
+  };
+  return orElse(() => withFile(locator.path, count), undefined);
 }

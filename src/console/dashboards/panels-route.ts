@@ -2,6 +2,7 @@
 
 import { checkPanelSql, sourcesOfPanel } from "../../analysis/dashboards/panel-sql.js";
 import { durationMs } from "../../base/duration.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import type { QueryClient, Snapshot } from "../../client/query-client.js";
@@ -98,9 +99,7 @@ class PanelsRun {
     const groups = new Map<string, { readonly sources: readonly string[]; readonly panels: NumberedPanel[] }>();
     const groupOf = (names: readonly string[]): NumberedPanel[] => {
       const key = JSON.stringify(names.map((name) => name.replace(/:(?:\*\*)?$/, "")).sort());
-      const group = groups.get(key) ?? { sources: names, panels: [] };
-      groups.set(key, group);
-      return group.panels;
+      return getOrCreate(groups, key, () => ({ sources: names, panels: [] })).panels;
     };
     const mistakes: PanelsEvent[] = [];
     if (sources !== undefined) groupOf(sources);

@@ -7,6 +7,7 @@ import { writeSync } from "node:fs";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
 import { formatByteSize } from "../../base/byte-size.js";
+import { succeeds } from "../../base/or-else.js";
 import { builtFile } from "../../base/package-root.js";
 import { safeLines } from "../../base/safe-text.js";
 import type { UserCode } from "../plan.js";
@@ -160,11 +161,8 @@ export class CodeProcess {
   }
 
   #log(text: Buffer): void {
-    try {
-      if (this.#code.showsLog === true) writeSync(2, safeLines(text.toString()));
-    } catch {
-      // A closed or full stderr must not fail the job.
-    }
+    // A closed or full stderr must not fail the job.
+    if (this.#code.showsLog === true) succeeds(() => writeSync(2, safeLines(text.toString())));
   }
 
   #errorOf({ code, signal, isOutOfMemory, stderr }: Exit): CodeError {

@@ -7,6 +7,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { assert } from "../../base/assert.js";
 import { partitionPoint } from "../../base/binary-search.js";
 import { getOrCreate } from "../../base/get-or-create.js";
+import { orElse } from "../../base/or-else.js";
 import { ScalarError } from "../errors/scalar-error.js";
 
 const WORD_BYTES = 4;
@@ -174,12 +175,7 @@ const corruptTable = (): ScalarError =>
   new ScalarError("malformed", "the country table sent with the query is corrupt; send it again");
 
 function inflated(stored: Uint8Array): Buffer {
-  let bytes: Buffer;
-  try {
-    bytes = inflateRawSync(stored, { maxOutputLength: MAX_BYTES });
-  } catch {
-    throw corruptTable();
-  }
-  if (bytes.length < HEADER_BYTES) throw corruptTable();
+  const bytes = orElse(() => inflateRawSync(stored, { maxOutputLength: MAX_BYTES }), undefined);
+  if (bytes === undefined || bytes.length < HEADER_BYTES) throw corruptTable();
   return bytes;
 }

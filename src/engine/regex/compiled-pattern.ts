@@ -2,6 +2,7 @@
 
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { checkStringLength } from "../errors/scalar-error.js";
 import type { Captures } from "./assertions.js";
 import { GroupMatcher } from "./group-matcher.js";
@@ -25,13 +26,11 @@ const cache = new Cache<string, CompiledPattern>({
 
 /** Throws a `PatternError`. */
 export function compilePattern(pattern: string): CompiledPattern {
-  const cached = cache.get(pattern);
-  if (cached !== undefined) return cached;
-  const { node, groups } = parsePattern(pattern);
-  const program = compileProgram(node, groups);
-  const compiled = { node, groups, program, matcher: new GroupMatcher(program) };
-  cache.set(pattern, compiled);
-  return compiled;
+  return getOrCreate(cache, pattern, () => {
+    const { node, groups } = parsePattern(pattern);
+    const program = compileProgram(node, groups);
+    return { node, groups, program, matcher: new GroupMatcher(program) };
+  });
 }
 
 /** The maximum UTF-8 size of one UTF-16 code unit. */

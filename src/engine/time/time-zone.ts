@@ -1,3 +1,4 @@
+import { orElse } from "../../base/or-else.js";
 import { daysOfDate, MICROS_PER_SECOND, parseTimestamp } from "./calendar.js";
 import { LOCAL_ABBREVIATIONS } from "./zone-names.js";
 
@@ -64,13 +65,9 @@ export function logZoneNamed(written: string): TimeZone | undefined {
 }
 
 function regionNamed(written: string): TimeZone | undefined {
-  let format: Intl.DateTimeFormat;
-  try {
-    format = new Intl.DateTimeFormat("en-US", { timeZone: written, timeZoneName: "longOffset" });
-  } catch {
-    return undefined;
-  }
-  return { name: format.resolvedOptions().timeZone, rules: rulesOf(format) };
+  const options = { timeZone: written, timeZoneName: "longOffset" } as const;
+  const format = orElse(() => new Intl.DateTimeFormat("en-US", options), undefined);
+  return format && { name: format.resolvedOptions().timeZone, rules: rulesOf(format) };
 }
 
 /** Serializes the transitions as `start:offset` pairs, in seconds. */

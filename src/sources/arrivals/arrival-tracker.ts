@@ -12,12 +12,12 @@ import { isCompressedPath, rotationRankOf, unrotatedPath } from "../../base/rota
 import { formatByName, isWrapperTimed } from "../../engine/front/formats.js";
 import type { Arrival, ArrivalRequest } from "../../job/arrivals.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { closing } from "../../runtime/with-file.js";
 import type { SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
 import { fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
 import { isWrittenAtOnce } from "../files/growth-time.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
-import { closing } from "../files/with-file.js";
 import { hasTime } from "../model/format-fields.js";
 import { arrivalsOf, type FileGrowth, withAppend } from "./file-growth.js";
 import { GrowthStore, NODE_START_MS } from "./growth-store.js";

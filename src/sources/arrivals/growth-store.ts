@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { orElse } from "../../base/or-else.js";
 import { HOUR_MS } from "../../base/time-units.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
+import { withFile } from "../../runtime/with-file.js";
 import { exactStat, identityOf } from "../files/file-identity.js";
 import { fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
 import { readerAt } from "../files/read-at.js";
-import { withFile } from "../files/with-file.js";
 import type { FileGrowth } from "./file-growth.js";
 
 export const ARRIVALS_FILE = "arrivals.json";

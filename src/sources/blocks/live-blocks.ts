@@ -6,6 +6,7 @@
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import { orElse } from "../../base/or-else.js";
+import { serialQueue } from "../../base/serial-queue.js";
 import type { BlockFile, BlockQuestion, NarrowedBlocks } from "../../ports/source-catalog.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
@@ -45,7 +46,7 @@ export class LiveBlocks {
   });
   readonly #onEdited: (location: string) => void;
   /** Requests take turns, because a new block counts only once its file has been verified. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = serialQueue();
 
   /** `onEdited` receives the absolute path of a file that has been edited within its generation. */
   constructor(onEdited: (location: string) => void) {
@@ -87,12 +88,6 @@ export class LiveBlocks {
       }
       file.close();
     }
-  }
-
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#queue.then(work);
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 
   #drop({ identity, own }: Entry): void {

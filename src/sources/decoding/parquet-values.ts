@@ -2,6 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import type { ParquetParsers } from "hyparquet";
+import { succeeds } from "../../base/or-else.js";
 
 const DAY_MS = 86_400_000;
 /** A double preserves every decimal number with this many significant digits. */
@@ -74,12 +75,7 @@ export function intervalJson(bytes: Uint8Array): string {
 /** Embeds a JSON document on one line, with its numbers as written. Invalid JSON becomes a string. */
 export function documentJson(bytes: Uint8Array): string {
   const text = bufferOf(bytes).toString();
-  try {
-    JSON.parse(text);
-    return text.replace(/[\r\n]/g, " ");
-  } catch {
-    return valueJson(bytes);
-  }
+  return succeeds(() => JSON.parse(text)) ? text.replace(/[\r\n]/g, " ") : valueJson(bytes);
 }
 
 /** Writes a value by its JavaScript type. Older writers store text as binary, so only other bytes become hexadecimal. */

@@ -13,6 +13,7 @@ import {
   type RowGroup,
   type SchemaTree,
 } from "hyparquet";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { DeclaredColumn } from "../../engine/front/formats.js";
 import { readRange } from "../files/read-at.js";
 import { batchRowsOf, MAX_GROUP_BYTES } from "./parquet-batches.js";
@@ -39,13 +40,11 @@ function cachedFile({ read, size }: SeekableBytes): AsyncBuffer {
   const ranges = new Map<string, ArrayBuffer>();
   const slice = (start: number, end: number = size): ArrayBuffer => {
     if (!(start >= 0 && start <= end && end <= size)) throw new Error("offset outside the file");
-    const known = ranges.get(`${start}-${end}`);
-    if (known !== undefined) return known;
-    const bytes = readRange(read, start, end - start);
-    if (bytes.length < end - start) throw new Error(UNEXPECTED_END);
-    const buffer = bytes.buffer as ArrayBuffer;
-    ranges.set(`${start}-${end}`, buffer);
-    return buffer;
+    return getOrCreate(ranges, `${start}-${end}`, () => {
+      const bytes = readRange(read, start, end - start);
+      if (bytes.length < end - start) throw new Error(UNEXPECTED_END);
+      return bytes.buffer as ArrayBuffer;
+    });
   };
   return { byteLength: size, slice };
 }

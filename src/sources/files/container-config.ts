@@ -9,7 +9,7 @@ import { orElse } from "../../base/or-else.js";
 import { isMaskable } from "../../engine/front/masking.js";
 import { containerIdOf, UNKNOWN_CONTAINER } from "../../job/containers.js";
 import type { PodMetadata } from "../../job/pods.js";
-import { withFile } from "./with-file.js";
+import { withFile } from "../../runtime/with-file.js";
 
 const MAX_CONFIG_BYTES = 4 * 2 ** 20;
 /** Every listing of a file repeats its labels. Beyond this many characters, the longest ones are omitted. */

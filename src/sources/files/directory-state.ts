@@ -83,12 +83,9 @@ export function directoryState(path: string): DirectoryState {
 
 /** Whether a directory still has a state. A keeper tests this hundreds of times per second, so it formats no numbers. */
 export function hasState(path: string, { stats }: DirectoryState): boolean {
-  try {
-    const { dev, ino, mtimeMs, ctimeMs } = exactStat(path);
-    return stats?.ctimeMs === ctimeMs && stats.mtimeMs === mtimeMs && stats.ino === ino && stats.dev === dev;
-  } catch {
-    return false;
-  }
+  const now = orElse(() => exactStat(path), undefined);
+  if (now === undefined || stats?.ctimeMs !== now.ctimeMs) return false;
+  return stats.mtimeMs === now.mtimeMs && stats.ino === now.ino && stats.dev === now.dev;
 }
 
 /** Lists a directory whose state has just been taken. Rejects like `readdir`. */

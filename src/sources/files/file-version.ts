@@ -3,13 +3,13 @@
 import { crc32Of } from "../../base/crc32.js";
 import { orElse } from "../../base/or-else.js";
 import type { DiskVersion } from "../../job/manifest-entry.js";
+import { withFile } from "../../runtime/with-file.js";
 import type { ExactStats, FileVersion } from "../model/file-state.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { exactFstat, exactStat, identityOf } from "./file-identity.js";
 import { CHECKED_BYTES, hasFingerprint, hasHead, pagesOf } from "./fingerprint.js";
 import { readerAt } from "./read-at.js";
-import { withFile } from "./with-file.js";
 
 type ChangeTimes = Pick<ExactStats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
 

@@ -14,8 +14,8 @@ import type { IndexNeedles } from "../../job/needles.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { contentReader, FileAppender, fileKey } from "../../runtime/private-file.js";
 import { removeFile } from "../../runtime/replace-file.js";
+import { withFile } from "../../runtime/with-file.js";
 import { readRange } from "../files/read-at.js";
-import { withFile } from "../files/with-file.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
 

@@ -14,11 +14,11 @@ import { CACHES } from "../../base/cache-limits.js";
 import { digestOf } from "../../base/digest.js";
 import { orElse } from "../../base/or-else.js";
 import type { ByteRange } from "../../job/tree.js";
+import { withFile } from "../../runtime/with-file.js";
 import { exactFstat, exactStat, identityOf } from "../files/file-identity.js";
 import { isSameOrLonger } from "../files/file-version.js";
 import { CHECKED_BYTES, pagesOf } from "../files/fingerprint.js";
 import { endOfLastLine, type ReadAt, readerAt } from "../files/read-at.js";
-import { withFile } from "../files/with-file.js";
 import type { ExactStats, FileVersion } from "../model/file-state.js";
 
 /** The pages that are compared, evenly spaced from the first to the last. Inserting or deleting text moves all later ones. */

@@ -2,6 +2,7 @@
 
 import { statfsSync, statSync } from "node:fs";
 import { bytesAbove, diskSpaceOf, usableBytesOf } from "../../base/disk-space.js";
+import { orElse } from "../../base/or-else.js";
 import {
   type BlockHead,
   type ColumnCache,
@@ -77,12 +78,8 @@ export class ColumnFiles implements ColumnCache {
   accepts(start: number): boolean {
     const { blocks, roomKib, directory, minFreeShare } = this.#place;
     if (!hasBlock(blocks, start) || Atomics.load(roomKib, 0) <= 0) return false;
-    try {
-      const { freeBytes, marginBytes } = diskRoom(directory, minFreeShare);
-      return freeBytes > marginBytes;
-    } catch {
-      return false;
-    }
+    const room = orElse(() => diskRoom(directory, minFreeShare), undefined);
+    return room !== undefined && room.freeBytes > room.marginBytes;
   }
 
   write(layout: string, start: number, head: BlockHead, added: readonly RecordedColumn[], known?: StoredBlock): void {

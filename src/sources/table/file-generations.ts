@@ -6,7 +6,7 @@
 import { readSync, rmSync } from "node:fs";
 import { type DerivedState, type ResetScope, registerDerived } from "../../base/derived-state.js";
 import { digestOf } from "../../base/digest.js";
-import { orElse } from "../../base/or-else.js";
+import { orElse, succeeds } from "../../base/or-else.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { writePrivateText } from "../../runtime/private-file.js";
@@ -155,20 +155,13 @@ export class FileGenerations implements DerivedState {
       .slice(0, MAX_FILES);
     this.#files = new Map(newest);
     if (this.#inodes.size > 2 * this.#files.size) this.#inodes = byInode(this.#files);
-    try {
-      writePrivateText(this.#statePath, JSON.stringify(newest.filter(([, { size }]) => leavesIn(size) > 0)));
-    } catch {
-      this.#discardSaved();
-    }
+    const saved = newest.filter(([, { size }]) => leavesIn(size) > 0);
+    if (!succeeds(() => writePrivateText(this.#statePath, JSON.stringify(saved)))) this.#discardSaved();
   }
 
   /** A full or failing disk must not stop queries. */
   #discardSaved(): void {
-    try {
-      rmSync(this.#statePath, { force: true });
-    } catch {
-      this.#isDirty = true;
-    }
+    if (!succeeds(() => rmSync(this.#statePath, { force: true }))) this.#isDirty = true;
   }
 }
 

@@ -8,8 +8,8 @@ import { groupBy } from "../../base/group-by.js";
 import { orElse } from "../../base/or-else.js";
 import { isCompressedPath, rotationOf, unrotatedPath } from "../../base/rotated-names.js";
 import { EDGE_BYTES, formatAsOf, wallClockOf } from "../../engine/front/formats.js";
+import { withFile } from "../../runtime/with-file.js";
 import { readerAt, readRange } from "../files/read-at.js";
-import { withFile } from "../files/with-file.js";
 import { type ObservedZone, zoneByCreation, zoneByModification } from "./zone-evidence.js";
 
 /** Only the newest files of a log are examined. */

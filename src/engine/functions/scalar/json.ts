@@ -3,6 +3,7 @@
  * yields NULL, because a column of a log often has JSON in only some rows.
  */
 
+import { succeeds } from "../../../base/or-else.js";
 import { ScalarError } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction } from "./define-function.js";
@@ -42,14 +43,7 @@ export function parseJsonPath(path: string): readonly PathStep[] {
 export const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\s"[\]{},:]+|\S/g;
 const NOT_FINITE = /^-?(?:NaN|Inf(?:inity)?)$/i;
 
-export function parses(json: string): boolean {
-  try {
-    JSON.parse(json);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const parses = (json: string): boolean => succeeds(() => JSON.parse(json));
 
 /** DuckDB also accepts trailing commas, NaN and Infinity. */
 function isValid(json: string, tokens: readonly string[]): boolean {

@@ -1,5 +1,6 @@
 /** A cursor over tokens. It compares keywords case-insensitively and limits the nesting depth. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { suggestion } from "../../errors/nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import type { NamedQuery, SyntaxLogs, SyntaxQuery } from "./syntax.js";
@@ -71,15 +72,13 @@ export class TokenCursor {
 
   /** Whether a lowercase word qualifies columns, and otherwise occurs only once: as the alias of their table. */
   isTableName(word: string): boolean {
-    const known = this.#tableNames.get(word);
-    if (known !== undefined) return known;
-    const followers = this.#tokens.filter((_, index) => {
-      const token = this.#tokens[index - 1];
-      return token?.kind !== "string" && token?.text.toLowerCase() === word;
+    return getOrCreate(this.#tableNames, word, () => {
+      const followers = this.#tokens.filter((_, index) => {
+        const token = this.#tokens[index - 1];
+        return token?.kind !== "string" && token?.text.toLowerCase() === word;
+      });
+      return followers.length > 1 && followers.filter(({ text }) => text !== ".").length === 1;
     });
-    const isName = followers.length > 1 && followers.filter(({ text }) => text !== ".").length === 1;
-    this.#tableNames.set(word, isName);
-    return isName;
   }
 
   /** Whether a lowercase word precedes a dot anywhere in the statement. */
