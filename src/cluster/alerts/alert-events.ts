@@ -30,9 +30,7 @@ export type AttemptResult =
   | { readonly outcome: "sent" }
   | { readonly outcome: "pending" | "failed"; readonly error: string };
 
-export type AlertMessage = SyncMessage;
-
-type SyncMessage =
+export type AlertMessage =
   /** Starts a sync. A peer with a different digest replies with its index. `savedDigest` covers the dashboards and views. */
   | { readonly kind: "digest"; readonly digest: string; readonly savedDigest: string }
   /** The digest of each entry, by key. */

@@ -5,6 +5,7 @@
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { AlertRule, Receiver } from "../../job/alert-rule.js";
 import type { RuleState, RuleStatus } from "../../job/alert-status.js";
 import type { Dashboard, Panel, View } from "../../job/dashboard.js";
@@ -162,14 +163,11 @@ interface Summary {
 
 const summaries = new WeakMap<Entry, Summary>();
 
-export function summaryOf(entry: Entry): Summary {
-  const known = summaries.get(entry);
-  if (known !== undefined) return known;
-  const json = canonicalJson(entry);
-  const summary = { digest: digestOf(json).slice(0, 16), characters: json.length };
-  summaries.set(entry, summary);
-  return summary;
-}
+export const summaryOf = (entry: Entry): Summary =>
+  getOrCreate(summaries, entry, () => {
+    const json = canonicalJson(entry);
+    return { digest: digestOf(json).slice(0, 16), characters: json.length };
+  });
 
 /** If both sides of a partition evaluated a tick, the side that had the logs wins. */
 const STATE_RANKS: readonly RuleState[] = ["unknown", "ok", "pending", "firing"];
@@ -179,14 +177,11 @@ const rankOf = (entry: Entry): number =>
 
 /** Merges two versions of an entry. Returns `own` itself if `other` adds nothing. */
 export function mergeEntries(own: Entry, other: Entry): Entry {
-  if (own.kind === "notifications" && other.kind === "notifications" && own.epoch === other.epoch) {
-    const merged = { ...own, value: mergeNotifications(own.value, other.value) };
-    return summaryOf(merged).digest === summaryOf(own).digest ? own : merged;
-  }
-  if (own.kind === "silences" && other.kind === "silences" && own.epoch === other.epoch) {
-    const merged = { ...own, value: mergeSilences(own.value, other.value) };
-    return summaryOf(merged).digest === summaryOf(own).digest ? own : merged;
-  }
+  const ifChanged = (merged: Entry): Entry => (summaryOf(merged).digest === summaryOf(own).digest ? own : merged);
+  if (own.kind === "notifications" && other.kind === "notifications" && own.epoch === other.epoch)
+    return ifChanged({ ...own, value: mergeNotifications(own.value, other.value) });
+  if (own.kind === "silences" && other.kind === "silences" && own.epoch === other.epoch)
+    return ifChanged({ ...own, value: mergeSilences(own.value, other.value) });
   const order = other.epoch - own.epoch || other.version - own.version || rankOf(other) - rankOf(own);
   return order > 0 || (order === 0 && summaryOf(other).digest > summaryOf(own).digest) ? other : own;
 }

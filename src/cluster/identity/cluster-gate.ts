@@ -3,6 +3,7 @@
  * before they exchange member records, so a wrong `--join` cannot merge them.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
 import { isRetired, type Member, type View } from "../member.js";
 import type { Hello } from "../membership/hello.js";
@@ -113,18 +114,14 @@ export class ClusterGate {
   }
 
   #peerOf(nowMs: number, id: NodeId): Peer {
-    const known = this.#peers.get(id);
-    if (known !== undefined) return known;
-    const met: Peer = {
+    return getOrCreate(this.#peers, id, () => ({
       sinceMs: nowMs,
       helloSentAtMs: Number.NEGATIVE_INFINITY,
       address: undefined,
       hello: undefined,
       isAdmitted: false,
       buffered: [],
-    };
-    this.#peers.set(id, met);
-    return met;
+    }));
   }
 
   #onConnected(nowMs: number, id: NodeId, input: MembershipInput & { readonly kind: "connected" }): void {

@@ -7,9 +7,8 @@ import type { NodeId } from "../../base/ids.js";
 import { isBlockedIn, type View } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
-import type { JobInput } from "./job-events.js";
+import type { Submit } from "./job-events.js";
 
-type Submit = Extract<JobInput, { kind: "submit" }>;
 type Groups = readonly (readonly NodeId[])[];
 
 export class AbsentHolders {

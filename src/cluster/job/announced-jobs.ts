@@ -15,27 +15,8 @@ export interface AnnouncedJob {
 /** A job is dropped after this many missed beacons, in case the announcement of its end was lost. */
 const MAX_MISSED_BEACONS = 5;
 
-export class AnnouncedJobs {
-  readonly #jobs = new Map<JobId, AnnouncedJob>();
-
-  set(job: AnnouncedJob): void {
-    this.#jobs.set(job.id, job);
-  }
-
-  get(id: JobId): AnnouncedJob | undefined {
-    return this.#jobs.get(id);
-  }
-
-  delete(id: JobId): void {
-    this.#jobs.delete(id);
-  }
-
-  all(): readonly AnnouncedJob[] {
-    return [...this.#jobs.values()];
-  }
-
+export class AnnouncedJobs extends Map<JobId, AnnouncedJob> {
   expire(nowMs: number, { beaconMs }: Protocol): void {
-    for (const { id, atMs } of this.#jobs.values())
-      if (nowMs - atMs >= MAX_MISSED_BEACONS * beaconMs) this.#jobs.delete(id);
+    for (const { id, atMs } of this.values()) if (nowMs - atMs >= MAX_MISSED_BEACONS * beaconMs) this.delete(id);
   }
 }

@@ -1,6 +1,7 @@
 /** Handles status, watch, result and cancel requests, looking up jobs that this node does not have. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
+import { take } from "../../base/take.js";
 import { isRunning, type JobEntry } from "./job-entry.js";
 import type { Caller, ClientAction } from "./job-events.js";
 import { failedRecord } from "./job-record.js";
@@ -41,13 +42,12 @@ export class ClientHandler {
 
   /** Answers the waiting requests after a successful lookup. */
   found(nowMs: number, entry: JobEntry): void {
-    const requests = this.#take(entry.id);
-    for (const request of requests) this.#answer(nowMs, entry, request);
+    for (const request of take(this.#waiting, entry.id) ?? []) this.#answer(nowMs, entry, request);
   }
 
   /** Fails the waiting requests. The members in `silent` did not answer and might have the job. */
   notFound(id: JobId, silent: readonly NodeId[]): void {
-    for (const { caller, action } of this.#take(id)) {
+    for (const { caller, action } of take(this.#waiting, id) ?? []) {
       const nothing = { caller, status: undefined, silent };
       this.#table.effects.push(
         action === "result" ? { kind: "ended", record: undefined, ...nothing } : { kind: "status", ...nothing },
@@ -65,12 +65,6 @@ export class ClientHandler {
       if (rest.length > 0) this.#waiting.set(id, rest);
       else this.#waiting.delete(id);
     }
-  }
-
-  #take(id: JobId): readonly ClientRequest[] {
-    const requests = this.#waiting.get(id) ?? [];
-    this.#waiting.delete(id);
-    return requests;
   }
 
   #answer(nowMs: number, entry: JobEntry, { caller, action }: ClientRequest): void {

@@ -18,7 +18,7 @@ import { ClientHandler } from "./client-handler.js";
 import { coveredRecord, isComputable, retiredFiles, unreadableFiles, versionFailure } from "./deadline.js";
 import { FailedHolders } from "./failed-holders.js";
 import { announcementOf, isRunning, isUnderReplicated, type JobEntry } from "./job-entry.js";
-import type { JobEffect, JobInput } from "./job-events.js";
+import type { Input, JobEffect, JobInput, RootEvent } from "./job-events.js";
 import { JobGossip } from "./job-gossip.js";
 import { failedRecord, type JobRecord, recordVersion } from "./job-record.js";
 import { type JobEnvironment, JobTable } from "./job-table.js";
@@ -28,8 +28,6 @@ import { EARLIER_PLACEMENT } from "./replica-placement-key.js";
 import { endedRecord } from "./skipped-record.js";
 import { SubmitHandler } from "./submit-handler.js";
 import type { KnownJob } from "./user-job-limit.js";
-
-type Input<Kind extends JobInput["kind"]> = Extract<JobInput, { kind: Kind }>;
 
 export interface JobBacklog {
   /** Submission time of the oldest running job, as Unix milliseconds. Undefined if none is running. */
@@ -120,7 +118,7 @@ export class JobCore {
 
   /** Returns the running jobs of users that {@link statuses} lacks, because their records are not here. */
   runningElsewhere(): readonly JobId[] {
-    return this.#table.announced.all().flatMap(({ id, user }) => (isAlerting(user) ? [] : id));
+    return [...this.#table.announced.values()].flatMap(({ id, user }) => (isAlerting(user) ? [] : id));
   }
 
   runningJobs(): readonly KnownJob[] {
@@ -300,11 +298,7 @@ export class JobCore {
     this.#table.scheduleWork(nowMs, entry);
   }
 
-  #onRootEnd(
-    nowMs: number,
-    input: { readonly jobId: JobId; readonly manifestDigest: string },
-    end: (record: JobRecord) => JobRecord,
-  ): void {
+  #onRootEnd(nowMs: number, input: RootEvent, end: (record: JobRecord) => JobRecord): void {
     const entry = this.#table.get(input.jobId);
     if (entry === undefined || entry.record.manifestDigest !== input.manifestDigest || !isRunning(entry)) return;
     this.#table.originate(nowMs, entry, end(entry.record));

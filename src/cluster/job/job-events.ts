@@ -16,6 +16,12 @@ import type { RetentionState } from "./retention-state.js";
 /** The driver's ID for a client call, or for a peer waiting for a confirmation. */
 export type Caller = number;
 
+/** Identifies the root that an input comes from. A root of a replaced manifest has another digest. */
+export interface RootEvent {
+  readonly jobId: JobId;
+  readonly manifestDigest: string;
+}
+
 export type JobInput =
   | { readonly kind: "view"; readonly view: View; readonly joined: boolean }
   /** Records restored from the store at startup. */
@@ -66,37 +72,23 @@ export type JobInput =
       readonly doneSpans: number;
       readonly stalled?: readonly NodeId[];
     }
-  | {
+  | (RootEvent & {
       readonly kind: "root-done";
-      readonly jobId: JobId;
-      readonly manifestDigest: string;
       readonly result: JobResult;
       readonly counters: ScanCounters;
       /** Ranges omitted because reading them crashes the reader. */
       readonly skipped?: readonly SkippedRange[];
-    }
+    })
   /** The result assembled after the deadline, if any. */
-  | {
+  | (RootEvent & {
       readonly kind: "root-covered";
-      readonly jobId: JobId;
-      readonly manifestDigest: string;
       readonly answer: CoverAnswer | undefined;
       /** Indexes of the files that were not fully read. */
       readonly missing: readonly number[];
-    }
+    })
   /** Values did not fit the manifest's types. Its result is invalid, and the manifest `wider` replaces it. */
-  | {
-      readonly kind: "root-void";
-      readonly jobId: JobId;
-      readonly manifestDigest: string;
-      readonly wider: Manifest;
-    }
-  | {
-      readonly kind: "root-failed";
-      readonly jobId: JobId;
-      readonly manifestDigest: string;
-      readonly failure: JobFailure;
-    }
+  | (RootEvent & { readonly kind: "root-void"; readonly wider: Manifest })
+  | (RootEvent & { readonly kind: "root-failed"; readonly failure: JobFailure })
   | { readonly kind: "tick" }
   /** This node scans for a query that has no job. That slows the repair of replicas, as a job does. */
   | { readonly kind: "small-query" }
@@ -230,3 +222,7 @@ export type JobEffect =
   /** Plan the job without these holders, and reply with `root-void`. */
   | { readonly kind: "drop-holders"; readonly record: JobRecord; readonly failed: readonly FailedHolder[] }
   | { readonly kind: "rest"; readonly jobId: JobId };
+
+/** The input of one kind. */
+export type Input<Kind extends JobInput["kind"]> = Extract<JobInput, { readonly kind: Kind }>;
+export type Submit = Input<"submit">;

@@ -105,7 +105,7 @@ export class JobGossip {
     const running = this.#table.localRoots();
     if (running.length === 0) return;
     this.#beaconAtMs = nowMs;
-    for (const entry of running) this.#setActivity(nowMs, entry, this.#table.activityOf?.(entry.id));
+    for (const entry of running) this.#setActivity(nowMs, entry, this.#table.environment.activityOf?.(entry.id));
     const beacons = beaconsOf(
       running.map((entry) => ({
         jobId: entry.id,
@@ -228,7 +228,7 @@ export class JobGossip {
       fullView(view).members.every(({ ephemeral, state }) => ephemeral || state !== "alive") &&
       rootRanks(jobId, view).slice(0, this.#protocol.recordCopies).includes(view.self);
     if (excerpts === undefined || needsRecord()) this.#fetchFrom(from, jobId, record);
-    else this.#table.announced.set({ id: jobId, user: excerpts.user, node: from, atMs: nowMs });
+    else this.#table.announced.set(jobId, { id: jobId, user: excerpts.user, node: from, atMs: nowMs });
   }
 
   #announceTo(to: NodeId, entry: JobEntry): void {

@@ -1,31 +1,25 @@
 /** The holders that a job reads from, and their corresponding members. */
 
-import type { NodeId } from "../../base/ids.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { type Holder, holderOf, isDropped, type Manifest } from "../../job/manifest.js";
-import { blockageOf, isBlockedIn, type Member, type View } from "../member.js";
+import { blockageOf, isBlockedIn, type Member, memberIn, type View } from "../member.js";
 import { blockageRemedy, blockageText } from "../reachability/blocked-port.js";
 
 /** Both are cached, because every tick of a stalled job needs them. */
 const holdersIn = new WeakMap<Manifest, readonly Holder[]>();
-const membersIn = new WeakMap<View, ReadonlyMap<NodeId, Member>>();
 
 /** Returns the holders of the current scan's files, except those that were dropped. */
-export function neededHolders(manifest: Manifest): readonly Holder[] {
-  const known = holdersIn.get(manifest);
-  if (known !== undefined) return known;
-  const distinct = new Map(manifest.files.map((file) => [holderOf(file), { source: file.source, node: file.node }]));
-  const holders = [...distinct.values()].filter((holder) => !isDropped(manifest, holder));
-  holdersIn.set(manifest, holders);
-  return holders;
-}
+export const neededHolders = (manifest: Manifest): readonly Holder[] =>
+  getOrCreate(holdersIn, manifest, () => {
+    const distinct = new Map(manifest.files.map((file) => [holderOf(file), { source: file.source, node: file.node }]));
+    return [...distinct.values()].filter((holder) => !isDropped(manifest, holder));
+  });
 
 /** Returns the node of a private source, or all nodes that offer a shared one, whatever their state. */
 export function membersOfHolder({ source, node }: Holder, view: View): readonly Member[] {
   if (node === null)
     return view.members.filter(({ sources }) => sources.some(({ name, shared }) => shared && name === source));
-  const byId = membersIn.get(view) ?? new Map(view.members.map((member) => [member.id, member]));
-  membersIn.set(view, byId);
-  const member = byId.get(node);
+  const member = memberIn(view, node);
   return member === undefined ? [] : [member];
 }
 

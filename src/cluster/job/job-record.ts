@@ -4,6 +4,7 @@
  */
 
 import { digestOf } from "../../base/digest.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Digest, JobId } from "../../base/ids.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import { plannedFraction } from "../../job/missing-input.js";
@@ -83,13 +84,7 @@ export const completedRecord = (record: JobRecord, result: JobResult, counters: 
 /** Ends a job with the best result available at its deadline. */
 export const incompleteRecord = (
   record: JobRecord,
-  answer: {
-    readonly result: JobResult;
-    readonly counters: ScanCounters;
-    readonly coverage: number;
-    readonly missing: readonly number[];
-    readonly skipped: readonly SkippedRange[];
-  },
+  answer: Pick<JobRecord, "counters" | "coverage" | "missing" | "skipped"> & { readonly result: JobResult },
 ): JobRecord => ({ ...record, state: "INCOMPLETE", ...answer });
 
 export const failedRecord = (record: JobRecord, failure: JobFailure): JobRecord => ({
@@ -143,13 +138,11 @@ const contentDigests = new WeakMap<JobRecord, Digest | "">();
  */
 function contentDigest(record: JobRecord): Digest | "" {
   if (record.state === "RUNNING") return "";
-  const known = contentDigests.get(record);
-  if (known !== undefined) return known;
-  const { failure, coverage, missing, skipped, result } = record;
-  const answer = result === null || result.sizeBytes === 0 ? "" : result.encoded();
-  const digest = digestOf(JSON.stringify([failure, coverage, missing, skipped]), "\0", answer);
-  contentDigests.set(record, digest);
-  return digest;
+  return getOrCreate(contentDigests, record, () => {
+    const { failure, coverage, missing, skipped, result } = record;
+    const answer = result === null || result.sizeBytes === 0 ? "" : result.encoded();
+    return digestOf(JSON.stringify([failure, coverage, missing, skipped]), "\0", answer);
+  });
 }
 
 /** Returns `copy`, which must have the content of `original`. Its version is then known without reading it. */

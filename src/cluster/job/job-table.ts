@@ -57,10 +57,7 @@ export class JobTable {
   readonly #ended: EndedJobs;
   /** The jobs of alert rules are retained separately, so that they never evict the jobs of users. */
   readonly #endedEvaluations: EndedJobs;
-  readonly activityOf: JobEnvironment["activityOf"];
-  readonly #doneByNode: DoneByNode;
-  readonly #compact: (record: JobRecord) => JobRecord;
-  readonly #wallMsAt: JobEnvironment["wallMsAt"];
+  readonly environment: JobEnvironment;
   readonly flowControl: ReplicaFlowControl;
   readonly #records = new DecodedRecords();
   readonly #corrections: Corrections;
@@ -74,16 +71,8 @@ export class JobTable {
   /** Effects produced by the methods below, in order. The caller collects them. */
   effects: JobEffect[] = [];
 
-  constructor(
-    view: View,
-    joined: boolean,
-    protocol: Protocol,
-    { doneByNode, activityOf, compact, wallMsAt }: JobEnvironment,
-  ) {
-    this.#doneByNode = doneByNode;
-    this.activityOf = activityOf;
-    this.#compact = compact;
-    this.#wallMsAt = wallMsAt;
+  constructor(view: View, joined: boolean, protocol: Protocol, environment: JobEnvironment) {
+    this.environment = environment;
     this.view = view;
     this.joined = joined;
     this.#protocol = protocol;
@@ -152,8 +141,9 @@ export class JobTable {
 
   statusOf(entry: JobEntry): JobStatus {
     const shown = this.#records.read(entry.shown);
-    if (isTerminal(shown.state) && entry.endedWallMs === undefined) entry.endedWallMs = this.#wallMsAt(entry.endedAtMs);
-    return statusOf(shown === entry.shown ? entry : { ...entry, shown }, this.view, this.#doneByNode);
+    if (isTerminal(shown.state) && entry.endedWallMs === undefined)
+      entry.endedWallMs = this.environment.wallMsAt(entry.endedAtMs);
+    return statusOf(shown === entry.shown ? entry : { ...entry, shown }, this.view, this.environment.doneByNode);
   }
 
   /** Starts, takes over or stops this node's work on a job. */
@@ -248,7 +238,9 @@ export class JobTable {
 
   /** Applies a record version that originated here, then stores and replicates it. */
   originate(nowMs: number, entry: JobEntry, version: JobRecord): void {
-    const record = isTerminal(version.state) ? { ...version, endedMs: Math.round(this.#wallMsAt(nowMs)) } : version;
+    const record = isTerminal(version.state)
+      ? { ...version, endedMs: Math.round(this.environment.wallMsAt(nowMs)) }
+      : version;
     this.merge(nowMs, entry, record);
     entry.kept = true;
     entry.isOriginator = entry.record === record;
@@ -284,7 +276,7 @@ export class JobTable {
     if (isRunning(entry) || entry.shown !== entry.record) {
       this.#retentionOf(entry).remove(entry);
     } else if (entry.endedAtMs === undefined && this.#index.get(entry.id) === entry) {
-      entry.record = this.#compact(entry.record);
+      entry.record = this.environment.compact(entry.record);
       entry.shown = entry.record;
       this.#retentionOf(entry).add(entry, nowMs);
       for (const surplus of this.#retentionOf(entry).surplus()) this.#evict(surplus);

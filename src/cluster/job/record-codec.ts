@@ -25,16 +25,10 @@ const MAGIC = 0x32524a4c;
 const DEFLATED_MAGIC = 0x325a4a4c;
 const PREFIX_BYTES = 24;
 
-interface Header {
-  readonly manifest: Manifest;
+interface Header extends Pick<JobRecord, "manifest" | "state" | "coverage" | "counters" | "failure" | "missing"> {
   /** Absent in records written by older versions. */
   readonly manifestDigest?: Digest;
-  readonly state: JobState;
-  readonly coverage: number;
-  readonly counters: ScanCounters;
-  readonly failure: JobFailure | null;
   readonly hasResult: boolean;
-  readonly missing: readonly number[];
   /** Absent if nothing was skipped. */
   readonly skipped?: readonly SkippedRange[];
   readonly endedMs?: number;

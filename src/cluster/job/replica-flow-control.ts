@@ -4,6 +4,7 @@
  * replicas.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 import { RepairPace } from "./repair-pace.js";
@@ -65,8 +66,7 @@ export class ReplicaFlowControl {
   /** Returns true and counts the replica as in flight if it may be sent now. */
   begin(to: NodeId, { id, version, resultBytes, isUrgent }: PendingReplica, nowMs: number): boolean {
     if (!isUrgent && nowMs < (this.#refusals.get(to)?.untilMs ?? 0)) return false;
-    const lane = this.#lanes.get(to) ?? { sent: new Map<JobId, Sent>(), bytes: 0, hasBacklog: false };
-    this.#lanes.set(to, lane);
+    const lane = getOrCreate(this.#lanes, to, () => ({ sent: new Map(), bytes: 0, hasBacklog: false }));
     const before = lane.sent.get(id);
     if (before?.version === version && nowMs - before.sentAtMs < this.#retryTimeoutMs(lane, before)) return false;
     this.#forgetLost(lane, nowMs);

@@ -3,11 +3,9 @@
 import type { NodeId } from "../../base/ids.js";
 import { isTerminal } from "../../job/status.js";
 import { announcementOf, type JobEntry, type Replica } from "./job-entry.js";
-import type { JobInput } from "./job-events.js";
+import type { Input } from "./job-events.js";
 import { type JobRecord, recordVersion } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
-
-type Input<Kind extends JobInput["kind"]> = Extract<JobInput, { kind: Kind }>;
 
 export class ReplicaHandler {
   readonly #table: JobTable;

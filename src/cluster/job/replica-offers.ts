@@ -3,6 +3,7 @@
  * the records that it has written or verified in its current run, so a lost or damaged one counts as missing.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
 import { generationOf, type Member } from "../member.js";
 import { isRunning, type JobEntry } from "./job-entry.js";
@@ -24,9 +25,7 @@ export class ReplicaOffers {
     if (offer.isMissing || offer.attempts >= MAX_ATTEMPTS) return false;
     offer.attempts += 1;
     entry.offers = (entry.offers ?? new Map()).set(id, offer);
-    const batch = this.#queued.get(id) ?? { incarnation, records: [] };
-    batch.records.push({ jobId: entry.id, version });
-    this.#queued.set(id, batch);
+    getOrCreate(this.#queued, id, () => ({ incarnation, records: [] })).records.push({ jobId: entry.id, version });
     return true;
   }
 

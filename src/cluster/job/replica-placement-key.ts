@@ -1,5 +1,6 @@
 /** The part of a view that determines where replicas belong and which confirmations are still valid. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { blockageOf, fullView, generationOf, type View } from "../member.js";
 import { isPlaced, weightOf } from "../placement/ring.js";
 
@@ -12,13 +13,10 @@ const keys = new WeakMap<View, string>();
  * Returns a key that is equal for views with the same ring members, generations and states. It ignores `demoted`, which
  * changes often and does not affect replicas.
  */
-export function replicaPlacementKey(view: View): string {
-  const known = keys.get(view);
-  if (known !== undefined) return known;
-  const key = fullView(view)
-    .members.filter((member) => isPlaced(member) && member.ephemeral !== true && !blockageOf(view, member.id))
-    .map((member) => `${member.id} ${weightOf(member)} ${member.state} ${generationOf(member.incarnation)}`)
-    .join("\n");
-  keys.set(view, key);
-  return key;
-}
+export const replicaPlacementKey = (view: View): string =>
+  getOrCreate(keys, view, () =>
+    fullView(view)
+      .members.filter((member) => isPlaced(member) && member.ephemeral !== true && !blockageOf(view, member.id))
+      .map((member) => `${member.id} ${weightOf(member)} ${member.state} ${generationOf(member.incarnation)}`)
+      .join("\n"),
+  );

@@ -31,11 +31,6 @@ export function endedRecord(
   }
   const shape = treeShapeOf(manifest);
   const share = 1 - skippedBytes(skipped) / Math.max(1, bytesOf(shape, rootOf(shape)));
-  return incompleteRecord(record, {
-    result,
-    counters,
-    coverage: plannedFraction(manifest) * share,
-    missing: [],
-    skipped,
-  });
+  const coverage = plannedFraction(manifest) * share;
+  return incompleteRecord(record, { result, counters, coverage, missing: [], skipped });
 }

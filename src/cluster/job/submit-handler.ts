@@ -7,19 +7,18 @@
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
+import { take } from "../../base/take.js";
 import type { Manifest } from "../../job/manifest.js";
 import { requestDigest } from "../../job/request.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { Protocol } from "../protocol.js";
 import { AbsentHolders } from "./absent-holders.js";
 import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
-import type { Caller, JobInput, PlanRefusal, SubmitOutcome } from "./job-events.js";
+import type { Caller, PlanRefusal, Submit, SubmitOutcome } from "./job-events.js";
 import { runningRecord } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
 import type { Lookups } from "./lookups.js";
 import { type KnownJob, tooManyJobs } from "./user-job-limit.js";
-
-type Submit = Extract<JobInput, { kind: "submit" }>;
 
 /** A submitted job that has no record here yet. */
 interface Planning {
@@ -160,13 +159,8 @@ export class SubmitHandler {
       this.#inProgress.add(id);
       const { jobId, clientKey, request } = submit;
       this.#table.effects.push(...this.#lookups.start(jobId, "successors", this.#table.view, nowMs));
-      this.#table.effects.push({
-        kind: "plan",
-        jobId,
-        clientKey,
-        request,
-        waitsForMissing: planning.holders.shouldWait(nowMs),
-      });
+      const waitsForMissing = planning.holders.shouldWait(nowMs);
+      this.#table.effects.push({ kind: "plan", jobId, clientKey, request, waitsForMissing });
     }
   }
 
@@ -216,7 +210,7 @@ export class SubmitHandler {
     const running = this.#table.active().filter(isRunning);
     return [
       ...running.map(({ id, record }) => ({ id, user: record.manifest.request.submitter?.name })),
-      ...this.#table.announced.all(),
+      ...this.#table.announced.values(),
     ];
   }
 
@@ -262,8 +256,7 @@ export class SubmitHandler {
   }
 
   #take(nowMs: number, jobId: JobId): readonly Submit[] {
-    const submits = this.#planning.get(jobId)?.submits ?? [];
-    this.#planning.delete(jobId);
+    const submits = take(this.#planning, jobId)?.submits ?? [];
     if (this.#inProgress.delete(jobId)) this.#beginNext(nowMs);
     return submits;
   }

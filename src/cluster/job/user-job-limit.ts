@@ -7,7 +7,7 @@
  */
 
 import type { JobId } from "../../base/ids.js";
-import type { JobInput, SubmitOutcome } from "./job-events.js";
+import type { Submit, SubmitOutcome } from "./job-events.js";
 
 export interface KnownJob {
   readonly id: JobId;
@@ -21,11 +21,7 @@ export type TooManyJobs = Extract<SubmitOutcome, { kind: "too-many-jobs" }>;
  * node's own user is exempt.
  */
 export function tooManyJobs(
-  {
-    request: { submitter },
-    maxJobs,
-    smallQueries = [],
-  }: Pick<Extract<JobInput, { kind: "submit" }>, "request" | "maxJobs" | "smallQueries">,
+  { request: { submitter }, maxJobs, smallQueries = [] }: Pick<Submit, "request" | "maxJobs" | "smallQueries">,
   known: readonly KnownJob[],
   jobsPerUser: number,
 ): TooManyJobs | undefined {

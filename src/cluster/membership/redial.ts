@@ -1,5 +1,6 @@
 /** Schedules dials: immediately at first, then with exponential backoff and full jitter, without ever giving up. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Protocol } from "../protocol.js";
 
@@ -53,12 +54,10 @@ export class Redial {
    * `isUrgent` disables the backoff.
    */
   begin(address: string, nowMs: number, random: number, { delayMs = 0, isMissed: isUrgent = false } = {}): boolean {
-    let state = this.#addresses.get(address);
-    if (state === undefined) {
+    const state = getOrCreate(this.#addresses, address, () => {
       const nextAtMs = nowMs + delayMs;
-      state = { failures: 0, sinceMs: undefined, nextAtMs, nextUrgentAtMs: nextAtMs };
-      this.#addresses.set(address, state);
-    }
+      return { failures: 0, sinceMs: undefined, nextAtMs, nextUrgentAtMs: nextAtMs };
+    });
     if (state.sinceMs !== undefined && nowMs - state.sinceMs >= this.#protocol.dialTimeoutMs) {
       this.failed(address, nowMs, random);
     }

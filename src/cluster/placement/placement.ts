@@ -1,6 +1,6 @@
 /** Assigns the vertices of one job to members, in order of preference, for one view. */
 
-import { getOrCreate } from "../../base/get-or-create.js";
+import { getOrCache, getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { computes } from "../../job/capable-members.js";
@@ -216,15 +216,13 @@ export class Placement {
   #ownersFor(span: Vertex): Owners {
     const eligible = this.#eligibleFor(span);
     const zone = this.#nameOf(this.#shape.zoneOf?.(span));
-    const byZone = this.#ownersOf.get(eligible) ?? new Map<string | undefined, Owners>();
-    const known = byZone.get(zone);
-    if (known !== undefined) return known;
-    const healthy = narrowed(eligible, (member) => !this.#unhealthy.has(member.id));
-    const members = narrowed(healthy, (member) => member.zone === zone);
-    const weight = members.reduce((sum, member) => sum + weightOf(member), 0);
-    const owners = { members, ids: new Set(members.map(({ id }) => id)), weight };
-    this.#ownersOf.set(eligible, byZone.set(zone, owners));
-    return owners;
+    const byZone = getOrCreate(this.#ownersOf, eligible, () => new Map());
+    return getOrCreate(byZone, zone, () => {
+      const healthy = narrowed(eligible, (member) => !this.#unhealthy.has(member.id));
+      const members = narrowed(healthy, (member) => member.zone === zone);
+      const weight = members.reduce((sum, member) => sum + weightOf(member), 0);
+      return { members, ids: new Set(members.map(({ id }) => id)), weight };
+    });
   }
 
   /** Returns every node with a shared source, or the one node with a private file. */
@@ -260,9 +258,7 @@ export class Placement {
       if (owner === undefined) continue;
       capacity.set(owner, (capacity.get(owner) ?? 0) - bytes);
       this.#owners.set(vertexName(span), owner);
-      const owned = this.#owned.get(owner);
-      if (owned === undefined) this.#owned.set(owner, [span]);
-      else owned.push(span);
+      getOrCreate(this.#owned, owner, () => []).push(span);
     }
   }
 
@@ -297,13 +293,8 @@ const placements = new WeakMap<Manifest, Map<string, Placement>>();
 
 /** Returns the placement of a manifest, cached across views with the same placement key. */
 export function placementOf(manifest: Manifest, view: View): Placement {
-  const known = placements.get(manifest) ?? new Map<string, Placement>();
-  placements.set(manifest, known);
-  const key = viewPlacementKey(view);
-  const placement = known.get(key) ?? new Placement(manifest, view);
-  if (!known.has(key) && known.size >= MAX_CACHED_PLACEMENTS) known.clear();
-  known.set(key, placement);
-  return placement;
+  const known = getOrCreate(placements, manifest, () => new Map());
+  return getOrCache(known, MAX_CACHED_PLACEMENTS, viewPlacementKey(view), () => new Placement(manifest, view));
 }
 
 function holds(member: Member, file: ManifestEntry, self: NodeId): boolean {

@@ -5,6 +5,7 @@
  */
 
 import { countBefore } from "../../base/binary-search.js";
+import { getOrCache, getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Member, View } from "../member.js";
@@ -39,13 +40,9 @@ const hashes = new Map<string, Float64Array>();
  */
 function hashesOf({ id, threads }: Pick<Member, "id" | "threads">): Float64Array {
   const count = VIRTUAL_NODES * weightOf({ threads });
-  const name = `${count} ${id}`;
-  const known = hashes.get(name);
-  if (known !== undefined) return known;
-  const made = Float64Array.from({ length: count }, (_, point) => ringHash(`${id}#${point}`)).sort();
-  if (hashes.size >= MAX_CACHED_MEMBERS) hashes.clear();
-  hashes.set(name, made);
-  return made;
+  return getOrCache(hashes, MAX_CACHED_MEMBERS, `${count} ${id}`, () =>
+    Float64Array.from({ length: count }, (_, point) => ringHash(`${id}#${point}`)).sort(),
+  );
 }
 
 /** Builds a ring. Ties between points go to the lower ID. */
@@ -146,13 +143,9 @@ const ringsByMembers = new Map<string, Ring>();
 
 /** Returns the ring of a view's live full members, cached by view and by member set. */
 export function ringOf(view: View): Ring {
-  const known = rings.get(view);
-  if (known !== undefined) return known;
-  const placed = fullView(view).members.filter(isPlaced);
-  const name = placed.map((member) => `${weightOf(member)} ${member.id}`).join("\n");
-  const ring = ringsByMembers.get(name) ?? buildRing(placed);
-  if (ringsByMembers.size >= MAX_CACHED_RINGS) ringsByMembers.clear();
-  ringsByMembers.set(name, ring);
-  rings.set(view, ring);
-  return ring;
+  return getOrCreate(rings, view, () => {
+    const placed = fullView(view).members.filter(isPlaced);
+    const name = placed.map((member) => `${weightOf(member)} ${member.id}`).join("\n");
+    return getOrCache(ringsByMembers, MAX_CACHED_RINGS, name, () => buildRing(placed));
+  });
 }

@@ -1,5 +1,6 @@
 /** A job's ring successors store its record, and the first successor computes its root. */
 
+import { getOrCache, getOrCreate } from "../../base/get-or-create.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { blockageOf, fullView, type View } from "../member.js";
@@ -17,14 +18,12 @@ interface Eligible {
 const eligibleIn = new WeakMap<View, Eligible>();
 
 function eligibleOf(view: View): Eligible {
-  const known = eligibleIn.get(view);
-  if (known !== undefined) return known;
-  const alive = fullView(view).members.filter((member) => member.state === "alive" && !blockageOf(view, member.id));
-  const durable = new Map(alive.filter(({ ephemeral }) => ephemeral !== true).map(({ id, zone }) => [id, zone]));
-  const ephemeral = new Set(alive.filter(({ id }) => !durable.has(id)).map(({ id }) => id));
-  const eligible = { durable, zones: new Set(durable.values()).size, ephemeral };
-  eligibleIn.set(view, eligible);
-  return eligible;
+  return getOrCreate(eligibleIn, view, () => {
+    const alive = fullView(view).members.filter((member) => member.state === "alive" && !blockageOf(view, member.id));
+    const durable = new Map(alive.filter(({ ephemeral }) => ephemeral !== true).map(({ id, zone }) => [id, zone]));
+    const ephemeral = new Set(alive.filter(({ id }) => !durable.has(id)).map(({ id }) => id));
+    return { durable, zones: new Set(durable.values()).size, ephemeral };
+  });
 }
 
 /** Size limit of the per-view cache. A stable cluster can keep one view for days. */
@@ -34,14 +33,8 @@ const MAX_CACHED_JOBS = 4096;
 const successorsIn = new WeakMap<View, Map<string, readonly NodeId[]>>();
 
 function cached(view: View, name: string, find: () => readonly NodeId[]): readonly NodeId[] {
-  const cache = successorsIn.get(view) ?? new Map<string, readonly NodeId[]>();
-  successorsIn.set(view, cache);
-  const known = cache.get(name);
-  if (known !== undefined) return known;
-  const found = find();
-  if (cache.size >= MAX_CACHED_JOBS) cache.clear();
-  cache.set(name, found);
-  return found;
+  const cache = getOrCreate(successorsIn, view, () => new Map());
+  return getOrCache(cache, MAX_CACHED_JOBS, name, find);
 }
 
 /**

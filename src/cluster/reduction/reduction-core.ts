@@ -8,6 +8,7 @@
  *     for (const effect of core.step(nowMs, input)) apply(effect);
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { JobId, NodeId, VertexKey } from "../../base/ids.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { JobActivity } from "../../job/status.js";
@@ -187,8 +188,7 @@ export class ReductionCore {
     const digest = manifestDigest(manifest);
     const known = jobs.get(manifest.jobId);
     if (known !== undefined && known.digest !== digest) this.#onRest(manifest.jobId);
-    const job = jobs.get(manifest.jobId) ?? runningJob(new JobContext(manifest), digest);
-    jobs.set(manifest.jobId, job);
+    const job = getOrCreate(jobs, manifest.jobId, () => runningJob(new JobContext(manifest), digest));
     const { view } = this.#state;
     const placement = view.members.length > 1 ? job.context.placement(view) : undefined;
     const isStarting = isNew && !job.hasSpeculated;

@@ -3,6 +3,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
+import { take } from "../../base/take.js";
 import type { FinishedVertex } from "../../job/hash-bucket.js";
 import { isDivisible, isRun } from "../../job/tree.js";
 import { isRestrictedIn } from "../member.js";
@@ -203,9 +204,8 @@ export class VertexFetches {
 
   /** `finished` is set if the reply contained locations instead of the value. */
   pullDone(pull: Pull, isFound: boolean, finished?: readonly FinishedVertex[]): void {
-    const open = this.#pulls.get(pull);
+    const open = take(this.#pulls, pull);
     if (open === undefined) return;
-    this.#pulls.delete(pull);
     const { fetch, attempt } = open;
     this.#state.contacts.record(attempt.node, this.#state.nowMs, isShuffled(fetch.want));
     fetch.drop(attempt);
@@ -215,10 +215,8 @@ export class VertexFetches {
   }
 
   pullFailed(pull: Pull, failure: VertexFailure, detail: string): void {
-    const open = this.#pulls.get(pull);
-    if (open === undefined) return;
-    this.#pulls.delete(pull);
-    this.attemptFailed(open.fetch, open.attempt, failure, detail);
+    const open = take(this.#pulls, pull);
+    if (open !== undefined) this.attemptFailed(open.fetch, open.attempt, failure, detail);
   }
 
   #parentOf(fetch: VertexFetch): VertexTask | undefined {

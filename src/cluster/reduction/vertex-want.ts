@@ -2,6 +2,7 @@
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Digest, VertexKey } from "../../base/ids.js";
 import type { FinishedVertex, HashBucket } from "../../job/hash-bucket.js";
 
@@ -64,9 +65,7 @@ const known = new WeakMap<readonly FinishedVertex[], Digest>();
 
 /** Returns a digest of the partials that is independent of their locations. Cached across buckets. */
 function basesOf(finished: readonly FinishedVertex[]): Digest {
-  const digest =
-    known.get(finished) ??
-    digestOf(canonicalJson(finished.map(({ vertex, partialDigest }) => [vertex, partialDigest])));
-  known.set(finished, digest);
-  return digest;
+  return getOrCreate(known, finished, () =>
+    digestOf(canonicalJson(finished.map(({ vertex, partialDigest }) => [vertex, partialDigest]))),
+  );
 }

@@ -1,5 +1,6 @@
 /** Groups the slices of a hash bucket into requests. The node that receives a request merges its slices. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import type { NodeId } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import type { Placement } from "../../placement/placement.js";
@@ -27,8 +28,7 @@ export function batchesOf(want: BucketWant, placement: Pick<Placement, "remoteZo
   const remote = new Map<string, FinishedVertex[]>();
   for (const piece of want.finished) {
     const zone = want.kind === "part" ? placement.remoteZoneOf(piece.node) : undefined;
-    if (zone !== undefined && !remote.has(zone)) remote.set(zone, []);
-    (zone === undefined ? local : remote.get(zone))?.push(piece);
+    (zone === undefined ? local : getOrCreate(remote, zone, () => [])).push(piece);
   }
   const ofZones = [...remote.values()].flatMap((finished) => {
     // The zone's nodes take turns, bucket by bucket.

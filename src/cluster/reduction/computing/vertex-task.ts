@@ -114,13 +114,8 @@ export class VertexTask {
     if (finished.length > 1 || first === undefined) {
       return new VertexFetch(context, vertex, key, { kind: "slices", part, finished }, node);
     }
-    return new VertexFetch(
-      context,
-      first.vertex,
-      key,
-      { kind: "slice", part, partialDigest: first.partialDigest },
-      node,
-    );
+    const { partialDigest } = first;
+    return new VertexFetch(context, first.vertex, key, { kind: "slice", part, partialDigest }, node);
   }
 
   /**

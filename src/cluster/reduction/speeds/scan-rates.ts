@@ -3,25 +3,21 @@
  * compare among themselves.
  */
 
+import { BoundedMap } from "../../../base/bounded-map.js";
 import type { NodeId } from "../../../base/ids.js";
 
 /** Number of kinds to keep. The least recently updated is evicted first. */
 const MAX_KINDS = 64;
 
 export class ScanRates {
-  readonly #byWork = new Map<string, Map<NodeId, number>>();
+  readonly #byWork = new BoundedMap<string, Map<NodeId, number>>(MAX_KINDS);
   readonly #last = new Map<NodeId, number>();
 
   /** `rate` is in bytes per millisecond. */
   record(work: string, node: NodeId, rate: number): void {
     this.#last.set(node, rate);
     const rates = this.#byWork.get(work) ?? new Map<NodeId, number>();
-    this.#byWork.delete(work);
     this.#byWork.set(work, rates.set(node, rate));
-    for (const oldest of this.#byWork.keys()) {
-      if (this.#byWork.size <= MAX_KINDS) return;
-      this.#byWork.delete(oldest);
-    }
   }
 
   /** Returns the rates of all nodes. */

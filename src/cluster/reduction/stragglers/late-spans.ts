@@ -8,6 +8,7 @@
  */
 
 import type { NodeId } from "../../../base/ids.js";
+import { lazy } from "../../../base/lazy.js";
 import { isDivisible, isRun, LEAF_BYTES } from "../../../job/tree.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
@@ -47,12 +48,8 @@ export class LateSpans {
   constructor(state: ReductionState, actions: LateSpanActions) {
     this.#state = state;
     this.#actions = actions;
-    this.#slow = new SlowSpans(
-      state,
-      (fetch, node) => actions.ask(fetch, node, false),
-      (fetch) => actions.split(fetch),
-    );
-    this.#balancer = new QueueBalancer(state, (fetch, from, to) => actions.move(fetch, from, to));
+    this.#slow = new SlowSpans(state, (fetch, node) => actions.ask(fetch, node, false), actions.split);
+    this.#balancer = new QueueBalancer(state, actions.move);
   }
 
   advance(): void {
@@ -66,11 +63,7 @@ export class LateSpans {
     const fetches: VertexFetch[] = [];
     for (const group of groups) for (const fetch of group) if (!fetch.isDone) fetches.push(fetch);
     if (fetches.length === 0) return;
-    let known: IdleThreads | undefined;
-    const idle = (): IdleThreads => {
-      known ??= new IdleThreads(this.#state, fetches);
-      return known;
-    };
+    const idle = lazy(() => new IdleThreads(this.#state, fetches));
     for (const fetch of fetches) this.#slow.recordRate(fetch);
     for (const group of groups) this.#slow.duplicateSlow(group, idle);
     this.#elsewhere = undefined;

@@ -12,6 +12,7 @@
  */
 
 import type { NodeId } from "../../../base/ids.js";
+import { lazy } from "../../../base/lazy.js";
 import { isRun } from "../../../job/tree.js";
 import type { Attempt, SpanMeasurement } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
@@ -50,11 +51,7 @@ export class SlowSpans {
   /** Duplicates the slow scans among `siblings`, preferably on `idle` threads. */
   duplicateSlow(siblings: readonly VertexFetch[], idle: () => IdleThreads): void {
     const { protocol } = this.#state;
-    let known: readonly number[] | undefined;
-    const rates = (): readonly number[] => {
-      known ??= siblings.flatMap((sibling) => sibling.measure(protocol.rateWindowMs)?.rate ?? []);
-      return known;
-    };
+    const rates = lazy(() => siblings.flatMap((sibling) => sibling.measure(protocol.rateWindowMs)?.rate ?? []));
     for (const fetch of siblings) {
       if (fetch.isDone) continue;
       for (const attempt of fetch.attempts) attempt.isVerySlow = this.#isVerySlow(fetch, attempt);
@@ -141,7 +138,6 @@ export class SlowSpans {
   }
 }
 
-function firstOf<Item>(items: Iterable<Item>): Item | undefined {
-  for (const item of items) return item;
-  return undefined;
+function firstOf<Item>([item]: Iterable<Item>): Item | undefined {
+  return item;
 }
