@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import type { Key } from "../runtime/encryption.js";
 import { contentBytesOf, DecryptionError, FileAppender } from "../runtime/private-file.js";
 import { syncToDisk } from "../runtime/replace-file.js";
+import { closing } from "../runtime/with-file.js";
 import { readerAt, readRange } from "../sources/files/read-at.js";
 import { footersDirectory, keptDirectory } from "./keep-settings.js";
 import { hasSignature, numbersOf } from "./segments/segment-format.js";
@@ -38,13 +39,10 @@ export function convertSegments(
     if (name.endsWith(".new")) rmSync(path, { force: true });
     const content = numbersOf(name.split("/").slice(2).join("/")) && contentOf(path, oldKey);
     if (content === undefined) continue;
-    const descriptor = openSync(`${path}.new`, "w", 0o600);
-    try {
+    closing(openSync(`${path}.new`, "w", 0o600), (descriptor) => {
       new FileAppender(descriptor, segmentKey(key, path)).append(content);
       fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    });
     renameSync(`${path}.new`, path);
     syncToDisk(dirname(path));
   }

@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../base/message-of.js";
+import { serialQueue } from "../base/serial-queue.js";
 import type { Gap } from "../job/gaps.js";
 import { type PollPolicy, PollSchedule } from "../sources/follow/poll-schedule.js";
 import { Commits } from "./commits.js";
@@ -77,7 +78,7 @@ export class Keeper<Input extends Copier = Copier> {
   #lossesAtMs = Number.NEGATIVE_INFINITY;
   readonly #startedAtMs: number;
   readonly #problems: Problems;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #exclusively = serialQueue();
   #isStopped = false;
   /** Resolves after the first attempt to load the segments. */
   readonly #loaded: Promise<void>;
@@ -173,12 +174,7 @@ export class Keeper<Input extends Copier = Copier> {
         if (this.#pause.reason === "starting" || this.#commits.isFull) await this.#pause.update();
         if (this.#commits.isFull) await this.#commit(copier);
         await this.#copy(copier, true);
-        const commitLocally = (): Promise<void> => this.#commits.write(copier, this.#isConnected, true);
-        return await inspect(copier, {
-          commit: () => this.#commit(copier),
-          commitLocally,
-          isLast: askedAtMs > deadlineMs,
-        });
+        return await this.#inspectNow(inspect, copier, askedAtMs > deadlineMs);
       });
       if (result !== undefined) return result;
     }
@@ -190,9 +186,13 @@ export class Keeper<Input extends Copier = Copier> {
     return await this.#exclusively(async () => {
       const copier = this.#copier;
       if (copier === undefined || this.#isStopped || this.#pause.reason !== undefined) return undefined;
-      const commitLocally = (): Promise<void> => this.#commits.write(copier, this.#isConnected, true);
-      return await inspect(copier, { commit: () => this.#commit(copier), commitLocally, isLast: false });
+      return await this.#inspectNow(inspect, copier, false);
     });
+  }
+
+  #inspectNow<Result>(inspect: Inspection<Input, Result>, copier: Input, isLast: boolean): Promise<Result | undefined> {
+    const commitLocally = (): Promise<void> => this.#commits.write(copier, this.#isConnected, true);
+    return inspect(copier, { commit: () => this.#commit(copier), commitLocally, isLast });
   }
 
   /** Commits the text that has been written so far, unless copying it takes long, and returns the rest. Throws like {@link inspect}. */
@@ -237,12 +237,6 @@ export class Keeper<Input extends Copier = Copier> {
     await this.#attempt("copy", () => this.#exclusively(() => this.#round(true)));
     await this.#exclusively(async () => this.#copier?.close());
     await this.#attempt("upload", () => this.#upkeep.stop());
-  }
-
-  #exclusively<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#queue.then(work);
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 
   #load(): Promise<void> {

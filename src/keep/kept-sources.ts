@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { digestOf } from "../base/digest.js";
 import { diskSpaceOf } from "../base/disk-space.js";
+import { serialQueue } from "../base/serial-queue.js";
 import { requestInZone } from "../engine/front/formats.js";
 import type { KeeperHealth } from "../generated/logmr/v1/cluster.js";
 import type { ManifestFile } from "../job/manifest.js";
@@ -92,7 +93,8 @@ export class KeptSources {
   readonly #standIns = new Map<string, StandIn>();
   /** By source, as of the last description of the stored view. */
   readonly #uncopied = new Map<string, Forgotten["uncopied"]>();
-  #rewriting: Promise<unknown> = Promise.resolve();
+  /** `forget` and retention take turns, because each writes the next revision of a segment. */
+  readonly #inTurn = serialQueue();
 
   constructor(start: ThreadStart, log: Log, onStatus: () => void) {
     const { node, zone, dataDir, destination, counters, delayMs, minFreeShare } = start;
@@ -318,13 +320,6 @@ export class KeptSources {
       );
     };
     return this.#inTurn(run);
-  }
-
-  /** `forget` and retention take turns, because each writes the next revision of a segment. */
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#rewriting.then(work);
-    this.#rewriting = result.catch(() => undefined);
-    return result;
   }
 
   async flush(): Promise<void> {

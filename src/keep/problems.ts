@@ -1,12 +1,8 @@
 /** The current failures of a keeper's tasks. Each is logged once, and so is its end. */
 
-import type { Log } from "../ports/log.js";
+import type { KeeperOptions } from "./keeper-options.js";
 
-interface Observer {
-  readonly source: string;
-  readonly log: Log;
-  onStatus(): void;
-}
+type Observer = Pick<KeeperOptions, "source" | "log" | "onStatus">;
 
 export class Problems {
   readonly #observer: Observer;

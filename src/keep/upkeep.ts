@@ -166,14 +166,8 @@ export class Upkeep {
 
   /** Returns false if no frame has expired. It does not wait for room on the disk, because it frees some. */
   async #thinNext(store: SegmentStore, isOffline: boolean): Promise<boolean> {
-    const {
-      archive: { set },
-      limits,
-      time,
-      clock,
-      evictions,
-      commit,
-    } = this.#options;
+    const { archive, limits, time, clock, evictions, commit } = this.#options;
+    const { set } = archive;
     if (limits().rules === undefined) return false;
     const expiry = expiryOf(set.segments, limits(), time());
     const isUsable = (segment: Segment): boolean => this.#isUsable(segment, isOffline);

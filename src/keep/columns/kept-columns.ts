@@ -1,5 +1,6 @@
 /** Maintains the stored columns of a node's kept logs on the keeper thread: builds new blocks, and deletes those whose text is gone. */
 
+import { lazy } from "../../base/lazy.js";
 import { messageOf } from "../../base/message-of.js";
 import { HOUR_MS } from "../../base/time-units.js";
 import type { Log } from "../../ports/log.js";
@@ -198,15 +199,11 @@ export class KeptColumns {
 
   /** Returns a function that finds a stream by the name of its columns, even a packed one. */
   #finder(): (name: string) => StreamPlace | undefined {
-    let all: Map<string, StreamPlace> | undefined;
+    const all = lazy(() => this.#allPlaces());
     const before = this.#places;
     this.#places = new Map();
     return (name) => {
-      let place = before.get(name);
-      if (place === undefined) {
-        all ??= this.#allPlaces();
-        place = all.get(name);
-      }
+      const place = before.get(name) ?? all().get(name);
       if (place !== undefined) this.#places.set(name, place);
       return place;
     };

@@ -1,6 +1,7 @@
 /** Which blocks of a stream can have stored columns. */
 
 import { digestOf } from "../../base/digest.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { BLOCK_LEAVES, BLOCK_REACH_BYTES } from "../../engine/front/bytes.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
 import type { Frame } from "../segments/segment-format.js";
@@ -19,15 +20,13 @@ const known = new WeakMap<Frames, readonly ByteRange[]>();
  * are valid for as long as it is listed here.
  */
 export function blocksOf(frames: Frames): readonly ByteRange[] {
-  const blocks =
-    known.get(frames) ??
+  return getOrCreate(known, frames, () =>
     coverageOf(frames).flatMap((run, index, runs) => {
       const start = run.start === 0 ? 0 : Math.ceil((run.start + BLOCK_REACH_BYTES) / BLOCK_BYTES) * BLOCK_BYTES;
       const end = run.end + 1 - (index === runs.length - 1 ? MIN_BLOCK_BYTES : BLOCK_BYTES + BLOCK_REACH_BYTES);
       return start < end ? { start, end } : [];
-    });
-  known.set(frames, blocks);
-  return blocks;
+    }),
+  );
 }
 
 /** Returns `ColumnPlace.stream`. `node` is the node for which this one stands in. */

@@ -3,6 +3,7 @@
  * reason to read it early is that its file may be truncated.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { parseSpec } from "../../engine/front/formats.js";
 import { parsePodPath } from "../../job/pods.js";
 import type { SourceChanges } from "../streams/keeper-ports.js";
@@ -55,11 +56,12 @@ export class QuickPolls {
   #isPodLog(file: TrackedFile): boolean {
     const format = file.copy?.stream.format?.format;
     if (format === undefined) return false;
-    const isPodLog =
-      this.#podLogs.get(file) ??
-      (parsePodPath(file.log) !== undefined &&
-        parseSpec(format).prefixes.some((prefix) => prefix.kind === "wrapper" && prefix.name === "cri"));
-    this.#podLogs.set(file, isPodLog);
-    return isPodLog;
+    return getOrCreate(
+      this.#podLogs,
+      file,
+      () =>
+        parsePodPath(file.log) !== undefined &&
+        parseSpec(format).prefixes.some((prefix) => prefix.kind === "wrapper" && prefix.name === "cri"),
+    );
   }
 }

@@ -3,6 +3,7 @@
  * file is admitted again, so that it gets the log's rule and skips its forgotten records.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { messageOf } from "../../base/message-of.js";
 import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
 import { intersect, subtract, union } from "../../job/byte-ranges.js";
@@ -161,7 +162,7 @@ export class Takeovers {
     const groups = new Map<string, TrackedFile[]>();
     for (const file of this.#tracker.files) {
       for (const name of new Set([file.log, file.isListed ? file.log : file.path]))
-        if (groups.get(name)?.push(file) === undefined) groups.set(name, [file]);
+        getOrCreate(groups, name, () => []).push(file);
     }
     return groups;
   }

@@ -7,6 +7,7 @@ import { countBefore } from "../../base/binary-search.js";
 import { bytesOf, union } from "../../job/byte-ranges.js";
 import type { ByteRange } from "../../job/tree.js";
 import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
+import { ALL_TIMES, unionOfTimes } from "../segments/kept-stream.js";
 import type { TimeBounds } from "../segments/segment-format.js";
 import { changedForgotten, type SourceLog } from "./changed-forgotten.js";
 import { type HashedLine, LineIndex, REPEATED, sharesOf, visitLines } from "./line-index.js";
@@ -14,7 +15,6 @@ import type { ComparedText } from "./rewritten-range.js";
 import { startsInOrder } from "./timed-records.js";
 
 const FORGOTTEN = -2;
-const ANY_TIME: TimeBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 
 export interface MovedLines {
   /** The lines that have the text of a forgotten one, or that are unknown and have exactly the size of the holes. */
@@ -24,15 +24,12 @@ export interface MovedLines {
 }
 
 export const joinBounds = (all: readonly (TimeBounds | undefined)[]): TimeBounds | undefined =>
-  all.reduce(
-    (one, other) => (one && other ? [Math.min(one[0], other[0]), Math.max(one[1], other[1])] : (one ?? other)),
-    undefined,
-  );
+  all.reduce((one, other) => (one && other ? unionOfTimes(one, other) : (one ?? other)), undefined);
 
 /** Returns the times of a log's first and last forgotten lines, or all of its times if those are not known. */
 function forgottenTimesOf({ text: { forgotten }, times }: SourceLog): TimeBounds {
   const edges = [forgotten?.first.times, forgotten?.last.times];
-  return (edges.includes(undefined) ? undefined : joinBounds(edges)) ?? times ?? ANY_TIME;
+  return (edges.includes(undefined) ? undefined : joinBounds(edges)) ?? times ?? ALL_TIMES;
 }
 
 function extend(ranges: ByteRange[], { start, end }: ByteRange): void {
@@ -50,7 +47,7 @@ export async function* movedForgotten(
   const holes = logs.flatMap((log) => log.holes);
   const [holeBytes, maxBytes] = [bytesOf(holes), holes.reduce((max, { start, end }) => Math.max(max, end - start), 0)];
   const spans = logs.filter((log) => log.holes.length > 0).map(forgottenTimesOf);
-  const [firstMs, lastMs] = joinBounds(logs.map(({ times }) => times)) ?? ANY_TIME;
+  const [firstMs, lastMs] = joinBounds(logs.map(({ times }) => times)) ?? ALL_TIMES;
   const found: Record<"equal" | "unknown" | "untimed" | "likely", ByteRange[]> = {
     equal: [],
     unknown: [],

@@ -46,13 +46,8 @@ export async function rewrittenRange(old: OldText, next: ComparedText, format: s
   // A banner may precede the first timestamp.
   const headOf = async (text: ComparedText): Promise<readonly Line[]> => {
     const lines = await linesOf(text, 0, SAMPLE_BYTES);
-    return lines.slice(
-      0,
-      Math.max(
-        0,
-        lines.findIndex((line) => timeOf(line) !== undefined),
-      ) + SAMPLE_LINES,
-    );
+    const first = lines.findIndex((line) => timeOf(line) !== undefined);
+    return lines.slice(0, Math.max(0, first) + SAMPLE_LINES);
   };
   const head = await headOf(next);
   const firstMs = head.map(timeOf).find((time) => time !== undefined);

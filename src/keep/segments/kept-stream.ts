@@ -4,6 +4,12 @@ import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
 import type { Footer, Frame, Stream, TimeBounds } from "./segment-format.js";
 
 export const ALL_TIMES: TimeBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+export const NO_TIMES: TimeBounds = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+
+export const unionOfTimes = (one: TimeBounds, other: TimeBounds): TimeBounds => [
+  Math.min(one[0], other[0]),
+  Math.max(one[1], other[1]),
+];
 
 export interface SegmentCopy {
   readonly store: SegmentStore;

@@ -7,9 +7,9 @@ import { assert } from "../../base/assert.js";
 import { groupBy } from "../../base/group-by.js";
 import { HOUR_MS } from "../../base/time-units.js";
 import type { Clock } from "../../ports/clock.js";
-import { ALL_TIMES, type KeptFrame, KeptStream, type Segment } from "./kept-stream.js";
+import { ALL_TIMES, type KeptFrame, KeptStream, NO_TIMES, type Segment, unionOfTimes } from "./kept-stream.js";
 import { sharesOf } from "./rule-shares.js";
-import type { Footer, Frame, Stream, TimeBounds } from "./segment-format.js";
+import type { Footer, Frame, Stream } from "./segment-format.js";
 import { lookupKey, type PackedStream, StreamPack } from "./stream-pack.js";
 
 /** The size of a pack, and also the number of ended streams that are never packed. */
@@ -47,12 +47,6 @@ function keptFrame(frame: Frame, stream: string, segment: Segment): KeptFrame {
   const { offset, bytes, at, storedBytes, crc32, textCrc32, holes, lines, times, rule } = frame;
   return { stream, offset, bytes, at, storedBytes, crc32, textCrc32, holes, lines, times, rule, segment };
 }
-
-const unionOf = (frames: readonly Frame[]): TimeBounds =>
-  frames.reduce<TimeBounds>(
-    ([min, max], { times = ALL_TIMES }) => [Math.min(min, times[0]), Math.max(max, times[1])],
-    [ALL_TIMES[1], ALL_TIMES[0]],
-  );
 
 export class KeptStreams {
   readonly #clock: Pick<Clock, "wallMs">;
@@ -120,7 +114,7 @@ export class KeptStreams {
       storedBytes,
       textBytes,
       shares: sharesOf(footer, storedBytes),
-      times: unionOf(frames),
+      times: frames.map(({ times = ALL_TIMES }) => times).reduce(unionOfTimes, NO_TIMES),
     };
     const segment = this.#segmentOf(header, contents, JSON.stringify(streams.map(({ id }) => id)));
     this.#contents.set(segment, contents);

@@ -2,6 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { assert } from "../../base/assert.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { IndexBuilder } from "../../engine/front/text-index.js";
 import type { SegmentStore } from "../stores/segment-store.js";
 import { laterRecords } from "./eviction-records.js";
@@ -89,15 +90,8 @@ export async function mergeSegments(
   isFinal = true,
 ): Promise<WrittenSegment> {
   const header = await joinedFooter(segments, footerOf);
-  return await writeMergedSegment(
-    store,
-    header,
-    joinedFrames(
-      segments.flatMap(({ frames }) => frames),
-      pause,
-    ),
-    isFinal,
-  );
+  const frames = segments.flatMap((segment) => segment.frames);
+  return await writeMergedSegment(store, header, joinedFrames(frames, pause), isFinal);
 }
 
 /** Returns a function like `readStored`, which reads consecutive tiny frames together. */
@@ -145,8 +139,7 @@ export async function* joinedFrames(
 function runsOf(frames: readonly KeptFrame[]): readonly (readonly KeptFrame[])[] {
   const byStream = new Map<string, KeptFrame[][]>();
   for (const frame of frames) {
-    const runs = byStream.get(frame.stream) ?? [];
-    byStream.set(frame.stream, runs);
+    const runs = getOrCreate(byStream, frame.stream, () => []);
     const run = runs.at(-1) ?? [];
     const [first, last] = [run[0], run.at(-1)];
     const isJoined =

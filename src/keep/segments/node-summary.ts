@@ -2,6 +2,7 @@
 
 import { digestOf } from "../../base/digest.js";
 import { requestInZone } from "../../engine/front/formats.js";
+import { NO_TIMES, unionOfTimes } from "./kept-stream.js";
 import type { Footer, Frame, NodeSummary, Stream, TimeBounds } from "./segment-format.js";
 import { ALL_TIMES, type SegmentSet } from "./segment-set.js";
 
@@ -9,14 +10,9 @@ interface Timed extends Pick<Footer, "startMs" | "endMs" | "watermarkMs" | "gaps
   readonly frames: readonly Pick<Frame, "times">[];
 }
 
-const union = (one: TimeBounds, other: TimeBounds): TimeBounds => [
-  Math.min(one[0], other[0]),
-  Math.max(one[1], other[1]),
-];
-
 const timesOf = ({ frames, gaps, startMs, endMs, watermarkMs }: Timed): TimeBounds =>
   [...frames.map(({ times }) => times ?? ALL_TIMES), ...gaps.map(({ fromMs, toMs }) => [fromMs, toMs] as const)].reduce(
-    union,
+    unionOfTimes,
     [watermarkMs || startMs, endMs],
   );
 
@@ -27,7 +23,7 @@ function extended(
   streams: readonly Stream[],
   requested: string | undefined,
 ): NodeSummary | undefined {
-  const times = segments.map(timesOf).reduce(union, before?.times ?? [ALL_TIMES[1], ALL_TIMES[0]]);
+  const times = segments.map(timesOf).reduce(unionOfTimes, before?.times ?? NO_TIMES);
   // The frames of a stream without a format have no bounds.
   const isTimed = ({ format }: Stream): boolean =>
     format === undefined || (format.timedFrom === 0 && format.requested === requested);

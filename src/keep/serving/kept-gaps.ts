@@ -15,7 +15,7 @@ import type { Eviction } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
 import { lookupKey } from "../segments/stream-pack.js";
 import type { StreamPods } from "../streams/stream-pods.js";
-import { keptNameAt } from "./select-streams.js";
+import { keptNameAt } from "./kept-names.js";
 
 /** What one node's segments lack. */
 export interface Losses {

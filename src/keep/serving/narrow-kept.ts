@@ -4,9 +4,8 @@ import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import { CRASH_REACH_BYTES } from "../../engine/front/formats.js";
 import { type IndexMatches, searchIndex, searchIndexAsync } from "../../engine/front/text-index.js";
-import { intersect } from "../../job/byte-ranges.js";
+import { bytesOf, intersect } from "../../job/byte-ranges.js";
 import type { IndexNeedles } from "../../job/needles.js";
-import type { ByteRange } from "../../job/tree.js";
 import type { NarrowedFile } from "../../ports/source-catalog.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
@@ -28,8 +27,6 @@ const smallIndexes = new Cache<NonNullable<Segment["index"]>, Buffer>({
   ...CACHES.segmentIndexes,
   bytesOf: ({ length }) => length,
 });
-
-const bytesIn = (ranges: readonly ByteRange[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0);
 
 /**
  * Returns an entry for each of the `generations` of which a part is ruled out.
@@ -61,7 +58,7 @@ export async function narrowKept(
     const coverage = coverageOf(frames);
     const ranges = intersect(version.ranges, fewRanges(coverageOf(partsWithMatches(frames, absent, needles))));
     const parts = intersect(ranges, coverage);
-    const ruledOutBytes = bytesIn(intersect(version.ranges, coverage)) - bytesIn(parts);
+    const ruledOutBytes = bytesOf(intersect(version.ranges, coverage)) - bytesOf(parts);
     if (ruledOutBytes <= 0) return [];
     const rest = ranges.length > 0 && { rest: generationOf({ ...version, ranges, content: contentOf(parts) }) };
     return { generation: path, ruledOutBytes, ...rest };

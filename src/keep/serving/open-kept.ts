@@ -35,15 +35,9 @@ export function openKept(
   file: Pick<ManifestFile, "scanSize" | "encoding"> & { readonly source?: string },
 ): OpenOutcome {
   const { ranges, node } = version;
+  const find = (lookup: Parameters<typeof framesIn>[1]) => framesOf(version, framesIn(version.stream, lookup));
   const found =
-    framesOf(
-      version,
-      framesIn(version.stream, (id) => archive.set.streams.get(id)?.frames),
-    ) ??
-    framesOf(
-      version,
-      framesIn(version.stream, (id) => archive.discarded.framesWithExpired(id)),
-    );
+    find((id) => archive.set.streams.get(id)?.frames) ?? find((id) => archive.discarded.framesWithExpired(id));
   const bundled = bundledFilesOf(version.stream, file.source ?? "", (id) => {
     const stream = archive.set.streams.get(id)?.stream;
     return stream !== undefined && stream.units === undefined ? keptName(stream) : archive.discarded.pathOf(id);

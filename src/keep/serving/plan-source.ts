@@ -11,8 +11,9 @@ import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import { type ListedMember, membersOf } from "./archived-streams.js";
 import { type DirectoryListing, snapshotFiles } from "./file-snapshot.js";
+import { keptNameAt } from "./kept-names.js";
 import { hasOnlyGrown, notePolled } from "./polled-generations.js";
-import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
+import { type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
 
 export interface SourcePlan extends Selection {
   /** The ID of the stream of each plain file, by its listed path. Its segments answer if the file changes during the job. */

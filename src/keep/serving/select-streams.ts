@@ -3,6 +3,7 @@
 import { countBefore } from "../../base/binary-search.js";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Glob } from "../../base/glob.js";
 import { compileLogGlob } from "../../base/log-glob.js";
 import { maySkip } from "../../base/skip-steps.js";
@@ -23,8 +24,6 @@ import { DistinctRanges, type ReadStream } from "./distinct-ranges.js";
 import type { FileSnapshot } from "./file-snapshot.js";
 import { keptName } from "./kept-names.js";
 import { inAnyZone } from "./stream-zones.js";
-
-export { keptNameAt } from "./kept-names.js";
 
 export interface StreamFilter {
   readonly request: DescribeRequest;
@@ -98,15 +97,13 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
     [stream.path, keptName(stream), `${keptName(stream)}-${stream.id.slice(0, 8)}`].some(matches) &&
     !excludes(stream.path);
   return (pack) => {
-    const known =
-      packMatches.get(pack) ??
-      new Cache<string, boolean>({
-        ...CACHES.packMatches,
-        bytesOf: (_, filter) => filter.length,
-      });
+    const known = getOrCreate(
+      packMatches,
+      pack,
+      () => new Cache({ ...CACHES.packMatches, bytesOf: (_, filter) => filter.length }),
+    );
     const isMatch = known.get(key) ?? pack.read().some(({ stream }) => mayMatch(stream));
     known.set(key, isMatch);
-    packMatches.set(pack, known);
     return isMatch;
   };
 }

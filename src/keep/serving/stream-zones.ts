@@ -3,6 +3,7 @@
  * stored times of such a stream are local times.
  */
 
+import { lazy } from "../../base/lazy.js";
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { NO_ZONE, splitZone } from "../../engine/front/formats.js";
 import { inferredZoneOf, inZone } from "../../sources/zones/log-zone.js";
@@ -30,18 +31,14 @@ export const inAnyZone = ([min, max]: TimeBounds, mtimeMs: number): TimeBounds =
 
 /** Returns the zones that the newest streams of a set have. */
 export function storedZones(set: SegmentSet): ZoneOfLog {
-  let zones: Map<string, string> | undefined;
-  const find = (): Map<string, string> => {
+  const zones = lazy(() => {
     const zoned = [...set.streams.unpacked].flatMap(({ stream: { log, mtimeMs, format } }) => {
       const zone = format && inferredZoneOf(format);
       return zone === undefined ? [] : { log, mtimeMs, zone };
     });
     return new Map(zoned.sort((left, right) => left.mtimeMs - right.mtimeMs).map(({ log, zone }) => [log, zone]));
-  };
-  return (log) => {
-    zones ??= find();
-    return zones.get(log);
-  };
+  });
+  return (log) => zones().get(log);
 }
 
 /** Some of the timestamps may have had an offset, so the result includes the stored bounds. */

@@ -1,6 +1,7 @@
 /** Where segments are: a directory, or a prefix in a bucket. */
 
 import type { DiskSpace } from "../../base/disk-space.js";
+import { orElse } from "../../base/or-else.js";
 import type { Locator } from "../../ports/executor.js";
 
 export interface StoredObject {
@@ -54,10 +55,6 @@ export const nodeDirectory = (node: string): string => encodeURIComponent(node).
 
 /** Returns undefined if the name is not from {@link nodeDirectory}. */
 export function nodeOfDirectory(name: string): string | undefined {
-  try {
-    const node = decodeURIComponent(name);
-    return nodeDirectory(node) === name ? node : undefined;
-  } catch {
-    return undefined;
-  }
+  const node = orElse(() => decodeURIComponent(name), undefined);
+  return node !== undefined && nodeDirectory(node) === name ? node : undefined;
 }

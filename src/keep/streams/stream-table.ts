@@ -48,10 +48,8 @@ export class StreamTable {
 
   /** Whether a crash would show the text again that an edit has replaced. */
   get hasUncommittedEdit(): boolean {
-    for (const {
-      isChanged,
-      stream: { id, rewritten },
-    } of this.#copies.values()) {
+    for (const { isChanged, stream } of this.#copies.values()) {
+      const { id, rewritten } = stream;
       if (!isChanged || rewritten === undefined) continue;
       if (rewritten !== this.#context.segments.streams.get(id)?.stream.rewritten) return true;
     }
