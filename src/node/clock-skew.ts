@@ -10,7 +10,7 @@ import { MAX_ROUND_TRIP_MS, MIN_SKEW_MS, MIN_STEP_MS } from "../cluster/links/ow
 import type { Member, View } from "../cluster/member.js";
 import { isPlaced } from "../cluster/placement/ring.js";
 import { type Note, noteOf } from "../job/note.js";
-import type { Cancel, Clock } from "../ports/clock.js";
+import { type Cancel, type Clock, repeatEvery } from "../ports/clock.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
 import { CONTROL_TAGS } from "./control-tags.js";
 import { SideChannel } from "./side-channel.js";
@@ -63,8 +63,7 @@ export class ClockSkew {
     let turn = 0;
     let probedAtMs = clock.nowMs();
     let epochMs = clock.wallMs() - probedAtMs;
-    const check = (): void => {
-      cancel = clock.setTimer(STEP_CHECK_MS, check);
+    return repeatEvery(clock, STEP_CHECK_MS, () => {
       const { peers } = this.#channel;
       const nowMs = clock.nowMs();
       const previousEpochMs = epochMs;
@@ -80,9 +79,7 @@ export class ClockSkew {
       probedAtMs = nowMs;
       const peer = candidates[turn % candidates.length];
       if (peer !== undefined) this.#probe(peer);
-    };
-    let cancel = clock.setTimer(STEP_CHECK_MS, check);
-    return () => cancel();
+    });
   }
 
   /** The largest difference between this node's clock and that of a connected peer, in milliseconds. */

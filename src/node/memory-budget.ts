@@ -5,7 +5,7 @@
 
 import { formatByteSize } from "../base/byte-size.js";
 import { resetDerivedState } from "../base/derived-state.js";
-import type { Cancel, Clock } from "../ports/clock.js";
+import { type Cancel, type Clock, repeatEvery } from "../ports/clock.js";
 import type { Log } from "../ports/log.js";
 import { availableMemoryBytes, readTextOrEmpty } from "../runtime/cgroup-limits.js";
 
@@ -55,12 +55,7 @@ export class MemoryBudget {
   }
 
   start(): Cancel {
-    const check = (): void => {
-      stop = this.#ports.clock.setTimer(CHECK_MS, check);
-      this.#check();
-    };
-    let stop = this.#ports.clock.setTimer(CHECK_MS, check);
-    return () => stop();
+    return repeatEvery(this.#ports.clock, CHECK_MS, () => this.#check());
   }
 
   #check(): void {

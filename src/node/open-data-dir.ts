@@ -2,6 +2,7 @@
 
 import { rmSync } from "node:fs";
 import { hostname } from "node:os";
+import { definedOnly } from "../base/defined-only.js";
 import { enrollmentFile } from "../credentials/secret-files.js";
 import type { PseudonymKeyOf } from "../job/masks.js";
 import type { Log } from "../ports/log.js";
@@ -56,7 +57,7 @@ export async function openDataDir(config: NodeConfig, log: Log, closers: (() => 
   }
   refuseRetired(dataDir);
   const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {
-    ...vertexQuota(cacheBytes),
+    ...definedOnly({ vertexQuotaBytes: cacheBytes }),
     oldKey,
   });
   closers.push(() => store.close());
@@ -74,6 +75,3 @@ export async function openDataDir(config: NodeConfig, log: Log, closers: (() => 
   const pseudonymKeyOf = enrollment ? onlyKey(() => enrollment.pseudonymKey) : pseudonymKeysOf(trust);
   return { store, identity, name, audit, log, pseudonymKeyOf, ...obtained };
 }
-
-const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>
-  bytes === undefined ? {} : { vertexQuotaBytes: bytes };

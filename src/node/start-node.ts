@@ -41,7 +41,7 @@ import { meteredExchange, meteredExecutor, meteredSmallQueries } from "./adapter
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
 import { NodeAlerts, type NodeAlertsOptions } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
-import type { Connections } from "./connections.js";
+import type { Connections, Running } from "./connections.js";
 import { saveRetirement } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
@@ -124,10 +124,7 @@ export async function startNode(
 }
 
 /** Callbacks for the reasons, other than signals, why a node must exit. */
-interface ExitHandlers {
-  readonly onRetired: (retirement: Retirement) => void;
-  readonly onUnusable: (error: ConfigError) => void;
-}
+type ExitHandlers = Pick<Running, "onRetired" | "onUnusable">;
 
 /** Opens the node's components in order, adding a cleanup function to `closers` for each. */
 async function assemble(

@@ -1,7 +1,7 @@
 import { Lifetime } from "../base/lifetime.js";
-import { isBlockedIn, type Member, type View } from "../cluster/member.js";
+import { isBlockedIn, type Member, memberIn, type View } from "../cluster/member.js";
 import { type CallFailure, isCallFailure } from "../job/holder-failure.js";
-import type { Cancel, Clock } from "../ports/clock.js";
+import { type Cancel, type Clock, repeatEvery } from "../ports/clock.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
 import type { HolderReply } from "../ports/holder-requests.js";
 import type { Listing } from "../ports/source-catalog.js";
@@ -72,13 +72,11 @@ function untilDead<Outcome>(
   const lifetime = new Lifetime();
   const end = lifetime.endWith(done);
   const check = (): void => {
-    const current = view().members.find(({ id }) => id === member.id);
+    const current = memberIn(view(), member.id);
     if (current?.state === "dead" && current.away === undefined) end("declared-dead");
     else if (isBlockedIn(view(), member.id)) end("unreachable");
-    else stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
   };
-  let stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
-  lifetime.own(() => stopTimer());
+  lifetime.own(repeatEvery(clock, DEATH_CHECK_MS, check));
   return end;
 }
 

@@ -1,6 +1,7 @@
 /** Feeds the alert core and executes its effects. Like the node driver, it uses callbacks, so the simulator runs it. */
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { take } from "../../base/take.js";
 import { AlertCore } from "../../cluster/alerts/alert-core.js";
 import type {
   AlertEffect,
@@ -15,7 +16,7 @@ import type { Observed } from "../../cluster/alerts/rule-progress.js";
 import { fullView } from "../../cluster/member.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import { workViewOf } from "../../cluster/work-view.js";
-import type { Cancel, Clock } from "../../ports/clock.js";
+import { type Cancel, type Clock, repeatEvery } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { Store } from "../../ports/store.js";
 import type { ClockSkew } from "../clock-skew.js";
@@ -94,11 +95,8 @@ export class AlertDriver {
 
   start(node: Node): void {
     this.#node = node;
-    const tick = (): void => {
-      this.#cancelTimer = this.#ports.clock.setTimer(this.#protocol.alertTickMs, tick);
-      this.#take({ kind: "tick" });
-    };
-    tick();
+    this.#cancelTimer = repeatEvery(this.#ports.clock, this.#protocol.alertTickMs, () => this.#take({ kind: "tick" }));
+    this.#take({ kind: "tick" });
   }
 
   /** Pending notifications remain in the table, for the next owner or the next start. */
@@ -149,15 +147,13 @@ export class AlertDriver {
         });
         return;
       case "replicated":
-        this.#callers.get(effect.caller)?.(effect);
-        this.#callers.delete(effect.caller);
+        take(this.#callers, effect.caller)?.(effect);
         return;
       case "evaluate":
         this.#evaluate(effect);
         return;
       case "abandon":
-        this.#evaluations.get(effect.group)?.();
-        this.#evaluations.delete(effect.group);
+        take(this.#evaluations, effect.group)?.();
         return;
       case "notify":
         this.#notify(effect);

@@ -41,16 +41,12 @@ import type { SmallService } from "../small/small-service.js";
 import { AlertDriver, type AlertPorts } from "./alert-driver.js";
 import type { AlertRefusal } from "./alert-refusal.js";
 import { EvaluationJobs } from "./evaluation-jobs.js";
-import { NodeDashboards } from "./node-dashboards.js";
+import { MAX_FILE_NAME_CHARACTERS, NodeDashboards, type Outcome } from "./node-dashboards.js";
 import { Notifier } from "./notify/notifier.js";
 import { listedRule, type ShownState, shownState } from "./rule-listing.js";
 import { withRequestFormat } from "./rule-masks.js";
 import { ruleWorker } from "./rule-worker.js";
 import { testAlert } from "./test-notification.js";
-
-const MAX_FILE_NAME_CHARACTERS = 256;
-
-type Outcome<Details = unknown> = Promise<(Replicated & Details) | AlertRefusal>;
 
 export interface NodeAlertsOptions extends Omit<AlertPorts, "worker"> {
   readonly protocol: Protocol;

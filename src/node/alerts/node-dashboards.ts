@@ -23,9 +23,9 @@ import { sourceNames } from "../../planner/finding/source-files.js";
 import type { Permit } from "../security/rights.js";
 import type { AlertRefusal } from "./alert-refusal.js";
 
-const MAX_FILE_NAME_CHARACTERS = 256;
+export const MAX_FILE_NAME_CHARACTERS = 256;
 
-type Outcome<Details = unknown> = Promise<(Replicated & Details) | AlertRefusal>;
+export type Outcome<Details = unknown> = Promise<(Replicated & Details) | AlertRefusal>;
 
 /** The replicated table of a running node. */
 export interface ReplicatedTable {

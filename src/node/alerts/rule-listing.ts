@@ -1,6 +1,7 @@
 /** Describes rules for clients and metrics. */
 
 import { definedOnly } from "../../base/defined-only.js";
+import { isoTime } from "../../base/iso-time.js";
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
 import type { FailingReceiver, ListedAlert, ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { failingDeliveries, inDeliveryOrder, isPending } from "../../cluster/alerts/notifications.js";
@@ -8,8 +9,6 @@ import { withoutMasks } from "../../job/masks.js";
 
 /** A rule whose evaluation is overdue by one interval plus this time is no longer reported as ok. */
 const OVERDUE_MS = 30_000;
-
-const iso = (ms: number): string => new Date(ms).toISOString();
 
 /** What the metrics report about a rule. */
 export interface ShownState extends Pick<ListedRule, "name" | "state" | "value"> {
@@ -63,7 +62,7 @@ function stateOf(
   if (last?.ruleVersion !== version) return unknown(stopped ?? "not evaluated yet", appliedMs);
   const { state, value, sinceMs, tickMs, unknown: reason = null } = last.status;
   const isOverdue = wallMs > tickMs + 2 * rule.everyMs + OVERDUE_MS;
-  const problem = stopped ?? (isOverdue ? `not evaluated since ${iso(tickMs)}` : undefined);
+  const problem = stopped ?? (isOverdue ? `not evaluated since ${isoTime(tickMs)}` : undefined);
   const firedMs = state === "firing" ? last.status.alerts.flatMap(({ firingMs }) => firingMs ?? []) : [];
   if (problem === undefined) return { state, value, reason, sinceMs: Math.min(sinceMs, ...firedMs) };
   return unknown(problem, state === "unknown" ? sinceMs : tickMs);
@@ -80,30 +79,30 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
   const silence = table.silenceOf(name, wallMs);
   const silences = (table.get("silences", name)?.value ?? [])
     .filter(({ isEnded, untilMs }) => !isEnded && untilMs > wallMs)
-    .map(({ fromMs, untilMs, ...rest }) => ({ ...rest, from: iso(fromMs), until: iso(untilMs) }));
+    .map(({ fromMs, untilMs, ...rest }) => ({ ...rest, from: isoTime(fromMs), until: isoTime(untilMs) }));
   return {
     name,
     state,
     value,
-    since: iso(sinceMs),
+    since: isoTime(sinceMs),
     reason,
     ...definedOnly({ omitted: value === null ? undefined : last?.status.omitted }),
     note: last?.status.note ?? null,
-    silencedUntil: silence === undefined ? null : iso(silence.untilMs),
+    silencedUntil: silence === undefined ? null : isoTime(silence.untilMs),
     ...definedOnly({ silencedBy: silence?.by, silenceComment: silence?.comment }),
     ...(silences.length > 0 && { silences }),
     rule: { ...rule, ...definedOnly({ format: withoutMasks(format) }) },
     file,
     appliedBy: applier?.name ?? null,
-    appliedAt: iso(appliedMs),
-    evaluatedAt: last === undefined ? null : iso(tickMs),
+    appliedAt: isoTime(appliedMs),
+    evaluatedAt: last === undefined ? null : isoTime(tickMs),
     evaluatedBy: last?.node ?? null,
     elapsedMs: last?.elapsedMs ?? null,
     delayMs: delayOf(table, entry, wallMs),
     alerts: (last?.status.alerts ?? []).flatMap(({ id, labels, value, activeMs, firingMs }): ListedAlert[] => {
       if (activeMs === undefined) return [];
       const held = table.silenceOf(name, wallMs, labels);
-      const times = { since: iso(firingMs ?? activeMs), ...(held && { silencedUntil: iso(held.untilMs) }) };
+      const times = { since: isoTime(firingMs ?? activeMs), ...(held && { silencedUntil: isoTime(held.untilMs) }) };
       return [{ id, labels, value, state: firingMs === undefined ? "pending" : "firing", ...times }];
     }),
     failing: failingReceivers(table, entry),
@@ -116,7 +115,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
           ...(error && { error: error.message }),
         }));
         return {
-          time: iso(eventMs),
+          time: isoTime(eventMs),
           state: eventState,
           ...(eventState === "resolved" && alert.firingMs === undefined && { endsOutage: true as const }),
           id: alert.id,
@@ -125,6 +124,9 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
           deliveries,
         };
       }),
-    recent: recent.map((value, index) => ({ time: iso(tickMs - (recent.length - 1 - index) * rule.everyMs), value })),
+    recent: recent.map((value, index) => ({
+      time: isoTime(tickMs - (recent.length - 1 - index) * rule.everyMs),
+      value,
+    })),
   };
 }

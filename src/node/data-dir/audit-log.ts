@@ -5,6 +5,7 @@
 
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
+import { orElse } from "../../base/or-else.js";
 import { dataKey, decryptValue, encryptValue, type Key } from "../../runtime/encryption.js";
 import { removeFile, replaceFile } from "../../runtime/replace-file.js";
 import type { DataKeys } from "./key-file.js";
@@ -44,20 +45,14 @@ export interface AuditEntry {
 }
 
 /** Returns the entry of a call that was refused before its request was read. */
-export const refusedEntry = (call: string, from: string, outcome: string): AuditEntry => ({
+export const refusedEntry = (call: string, from: string | null, outcome: string): AuditEntry => ({
   ...{ time: new Date().toISOString(), name: null, from, call },
   ...{ job: null, sql: null, sources: null, outcome },
 });
 
 const gapEntry = (time: string, missing: number): AuditEntry => ({
+  ...refusedEntry("AuditLog.Gap", null, "DATA_LOSS"),
   time,
-  name: null,
-  from: null,
-  call: "AuditLog.Gap",
-  job: null,
-  sql: null,
-  sources: null,
-  outcome: "DATA_LOSS",
   missing,
 });
 
@@ -138,11 +133,7 @@ const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false 
 
 /** Returns the size of a file without a last line that a crash cut off. */
 function completeBytesOf(path: string): number {
-  try {
-    return readFileSync(path).lastIndexOf(NEWLINE) + 1;
-  } catch {
-    return sizeOf(path);
-  }
+  return orElse(() => readFileSync(path).lastIndexOf(NEWLINE) + 1, undefined) ?? sizeOf(path);
 }
 
 const rotatedPath = (path: string, age: number): string => (age === 0 ? path : `${path}.${age}`);

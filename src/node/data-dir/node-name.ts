@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { succeeds } from "../../base/or-else.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 
 const NAME_FILE = "name";
@@ -24,11 +25,8 @@ function defaultName(dataDir: string, fallback: string): string {
   const path = join(dataDir, DEFAULT_NAME_FILE);
   const stored = readName(path);
   if (stored !== undefined) return stored;
-  try {
-    replaceFile(path, `${fallback}\n`, 0o644);
-  } catch {
-    // A node must be able to start on a full disk. The next start stores the name.
-  }
+  // A node must be able to start on a full disk. The next start stores the name.
+  succeeds(() => replaceFile(path, `${fallback}\n`, 0o644));
   return fallback;
 }
 

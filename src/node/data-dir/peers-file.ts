@@ -1,7 +1,7 @@
 /** Reads and watches `--peers-file`: one `HOST:PORT` per line, with blank lines and `#` comments ignored. */
 
 import { readFileSync, statSync } from "node:fs";
-import { parseHostPort } from "../../base/host-port.js";
+import { isHostPort } from "../../base/host-port.js";
 import { messageOf } from "../../base/message-of.js";
 import { ConfigError } from "../settings/config.js";
 
@@ -18,18 +18,11 @@ export function readPeersFile(path: string): readonly string[] {
   }
   const lines = text.split("\n").map((line) => line.replace(/#.*$/, "").trim());
   for (const [index, line] of lines.entries()) {
-    if (line !== "") checkAddress(line, `${path}:${index + 1}`);
-  }
-  return [...new Set(lines.filter((line) => line !== ""))];
-}
-
-function checkAddress(text: string, where: string): void {
-  try {
-    parseHostPort(text);
-  } catch {
-    const message = `${where} is ${JSON.stringify(text)}; expected HOST:PORT, such as 10.0.0.5:7400`;
+    if (line === "" || isHostPort(line)) continue;
+    const message = `${path}:${index + 1} is ${JSON.stringify(line)}; expected HOST:PORT, such as 10.0.0.5:7400`;
     throw new ConfigError("bad-value", message);
   }
+  return [...new Set(lines.filter((line) => line !== ""))];
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Translates client calls into core inputs, and routes the replies back by caller ID. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import type { JobId } from "../../base/ids.js";
 import type { Caller, ClientAction } from "../../cluster/job/job-events.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
@@ -53,9 +54,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
       jobId,
       clientKey,
       request,
-      ...(waitLimits === undefined ? {} : { waitLimits }),
-      ...(maxJobs === undefined ? {} : { maxJobs }),
-      ...(smallQueries && { smallQueries }),
+      ...definedOnly({ waitLimits, maxJobs, smallQueries }),
     });
     gone?.addEventListener("abort", () => this.#hangUp(caller), { once: true });
   }

@@ -3,6 +3,7 @@
 import { counted } from "../../base/counted.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { nameList } from "../../base/name-list.js";
+import { take } from "../../base/take.js";
 import type { Caller, JobEffect, PlanRefusal, SubmitOutcome } from "../../cluster/job/job-events.js";
 import type { JobMessage } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
@@ -65,10 +66,7 @@ export class JobEffects {
   readonly #ports: DriverPorts;
   readonly #config: DriverConfig;
   readonly #inbox: Inbox;
-  readonly #view: () => View;
-  readonly #audience: () => readonly NodeId[] | undefined;
-  readonly #findManifest: DriverAccess["findManifest"];
-  readonly #abortFinish: DriverAccess["abortFinish"];
+  readonly #driver: DriverAccess;
   readonly callers: Callers = { submits: new Map(), statuses: new Map(), ends: new Map(), confirmations: new Map() };
   #encoded = new WeakMap<JobRecord, Uint8Array>();
   /** Plans waiting for an up-to-date member list, by ID. */
@@ -76,14 +74,10 @@ export class JobEffects {
   #lastPlan = 0;
 
   constructor(ports: DriverPorts, config: DriverConfig, inbox: Inbox, driver: DriverAccess) {
-    const { view, audience, findManifest, abortFinish } = driver;
     this.#ports = ports;
     this.#config = config;
     this.#inbox = inbox;
-    this.#view = view;
-    this.#audience = audience;
-    this.#findManifest = findManifest;
-    this.#abortFinish = abortFinish;
+    this.#driver = driver;
   }
 
   /** Applies one effect. `work`, `cover` and `rest` are forwarded to the reduction core. */
@@ -145,7 +139,7 @@ export class JobEffects {
         return;
       case "rest":
         this.#ports.jobGuard?.end(effect.jobId);
-        this.#abortFinish(effect.jobId);
+        this.#driver.abortFinish(effect.jobId);
         this.#inbox.reduction({ kind: "rest", jobId: effect.jobId });
         return;
     }
@@ -164,7 +158,7 @@ export class JobEffects {
   }
 
   #dropHolders({ record: { manifest, manifestDigest }, failed }: Extract<JobEffect, { kind: "drop-holders" }>): void {
-    const next = this.#ports.planner.dropHolders?.(manifest, failed, this.#view());
+    const next = this.#ports.planner.dropHolders?.(manifest, failed, this.#driver.view());
     if (next === undefined) return;
     const job = { jobId: manifest.jobId, manifestDigest };
     if ("files" in next) this.#inbox.job({ kind: "root-void", ...job, wider: next });
@@ -182,7 +176,7 @@ export class JobEffects {
     const { peerNetwork } = this.#ports;
     if (peerNetwork === null) return;
     const bytes = encodeControl(control);
-    const audience = this.#audience();
+    const audience = this.#driver.audience();
     if (audience === undefined) peerNetwork.publish(bytes);
     else for (const member of audience) peerNetwork.send(member, bytes);
   }
@@ -227,7 +221,7 @@ export class JobEffects {
   }
 
   #planNow({ jobId, clientKey, request, waitsForMissing }: PlanEffect): void {
-    const job = { jobId, clientKey, request, waitsForMissing, view: this.#view() };
+    const job = { jobId, clientKey, request, waitsForMissing, view: this.#driver.view() };
     const planned = (plan: Manifest | PlanRefusal): void => {
       const notes = this.#config.clusterNotes?.(job.view) ?? [];
       const outcome =
@@ -240,7 +234,7 @@ export class JobEffects {
       return;
     }
     const planAfter = (id: JobId): void =>
-      this.#findManifest(id, (earlier) => {
+      this.#driver.findManifest(id, (earlier) => {
         if (earlier !== undefined) this.#ports.planner.plan({ ...job, earlier }, planned);
         else if (series !== undefined && id !== series) planAfter(series);
         else
@@ -251,36 +245,29 @@ export class JobEffects {
 
   #store({ jobId, record, version }: Extract<JobEffect, { kind: "store" }>): void {
     const stored = (durable: boolean): void => this.#inbox.job({ kind: "stored", jobId, version, durable });
-    if (!this.#config.isDurable) {
-      stored(true);
-      return;
-    }
-    this.#ports.store.putRecord(jobId, this.encode(record), stored);
+    if (this.#config.isDurable) this.#ports.store.putRecord(jobId, this.encode(record), stored);
+    else stored(true);
   }
 
   #replicate({ to, incarnation, jobId, record, version }: Extract<JobEffect, { kind: "replicate" }>): void {
     const answered = (durable: boolean | "declined" | "unreachable"): void =>
       this.#inbox.job({ kind: "replicated", jobId, version, to, incarnation, durable });
-    const member = callableMember(this.#view(), to);
+    const member = callableMember(this.#driver.view(), to);
     if (member === undefined) answered("unreachable");
     else this.#ports.exchange.replicate(member, encodeForPeers(record) ?? this.encode(record), answered);
   }
 
   #fetch({ from, jobId, record }: Extract<JobEffect, { kind: "fetch" }>): void {
-    const announced = record === undefined ? undefined : decodeRecord(Buffer.from(record, "base64"));
-    if (announced?.manifest.jobId === jobId) {
-      this.#inbox.job({ kind: "fetched", jobId, from, outcome: announced });
-      return;
-    }
-    const member = callableMember(this.#view(), from);
-    if (member === undefined) {
-      this.#inbox.job({ kind: "fetched", jobId, from, outcome: "unreachable" });
-      return;
-    }
-    this.#ports.exchange.fetchRecord(member, jobId, (bytes) => {
-      const outcome = bytes instanceof Uint8Array ? decodeRecord(bytes) : bytes;
+    const fetched = (outcome: JobRecord | "unreachable" | undefined): void =>
       this.#inbox.job({ kind: "fetched", jobId, from, outcome });
-    });
+    const announced = record === undefined ? undefined : decodeRecord(Buffer.from(record, "base64"));
+    const member = callableMember(this.#driver.view(), from);
+    if (announced?.manifest.jobId === jobId) fetched(announced);
+    else if (member === undefined) fetched("unreachable");
+    else
+      this.#ports.exchange.fetchRecord(member, jobId, (bytes) =>
+        fetched(bytes instanceof Uint8Array ? decodeRecord(bytes) : bytes),
+      );
   }
 }
 
@@ -328,10 +315,4 @@ function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefu
 export function tooManyJobsRefusal({ name, jobs, limit }: TooManyJobs): SubmitRefusal {
   const message = `${name} has ${counted(jobs.length, "unfinished job")}, and the limit is ${limit}; wait for one to finish, or stop one with logmr cancel: ${nameList(jobs)}`;
   return { code: "too-many-jobs", message };
-}
-
-function take<Key, Value>(map: Map<Key, Value>, key: Key): Value | undefined {
-  const value = map.get(key);
-  map.delete(key);
-  return value;
 }

@@ -30,12 +30,10 @@ export class JobPlans {
   /** Returns the digest of the job's finish phase, or undefined if its partials cannot be merged by bucket. */
   finishOf(manifest: Manifest): Digest | undefined {
     if (this.#ports.peerNetwork === null) return undefined;
-    const known = this.#finishes.get(manifest);
-    if (known !== undefined) return known.digest;
-    const { map, finish } = this.planOf(manifest);
-    const digest = this.#ports.executor.slices.isSliceable(map) ? digestOf(canonicalJson(finish)) : undefined;
-    this.#finishes.set(manifest, { digest });
-    return digest;
+    return getOrCreate(this.#finishes, manifest, () => {
+      const { map, finish } = this.planOf(manifest);
+      return { digest: this.#ports.executor.slices.isSliceable(map) ? digestOf(canonicalJson(finish)) : undefined };
+    }).digest;
   }
 
   /**

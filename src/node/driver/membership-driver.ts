@@ -1,6 +1,7 @@
 /** Drives the membership core: passes it the input that the cluster gate admits, and applies its effects. */
 
 import type { NodeId } from "../../base/ids.js";
+import { take } from "../../base/take.js";
 import type { GateInput } from "../../cluster/identity/cluster-gate.js";
 import type { Retirement, View } from "../../cluster/member.js";
 import { fullView } from "../../cluster/member.js";
@@ -158,8 +159,7 @@ export class MembershipDriver {
         return;
       }
       case "retired":
-        this.#retirers.get(effect.caller)?.(effect.copies);
-        this.#retirers.delete(effect.caller);
+        take(this.#retirers, effect.caller)?.(effect.copies);
         return;
       case "caught-up":
         this.#listener.onCaughtUp(effect.numbers);

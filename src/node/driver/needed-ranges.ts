@@ -2,7 +2,7 @@
 
 import type { MapPlan } from "../../engine/plan.js";
 import { matchingRanges } from "../../engine/plan-ranges.js";
-import { intersect } from "../../job/byte-ranges.js";
+import { bytesOf, intersect } from "../../job/byte-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -26,7 +26,7 @@ export function neededRanges(manifest: Manifest, map: MapPlan, all: readonly Sca
     }
     return intersect(matching, [{ start, end: range.end }]).map((part) => ({ ...range, ...part }));
   });
-  return { ranges, passedOver: { counters: NO_COUNTERS, coverageBytes: bytesIn(all) - bytesIn(ranges) } };
+  return { ranges, passedOver: { counters: NO_COUNTERS, coverageBytes: bytesOf(all) - bytesOf(ranges) } };
 }
 
 /** Leaves out the parts of kept logs that have expired, or that planning has ruled out. */
@@ -57,9 +57,6 @@ export function reducedTo(remaining: Remaining, ranges: readonly ScanRange[]): R
   const { counters = NO_COUNTERS, coverageBytes = 0 } = remaining.passedOver ?? {};
   return {
     ranges,
-    passedOver: { counters, coverageBytes: coverageBytes + bytesIn(remaining.ranges) - bytesIn(ranges) },
+    passedOver: { counters, coverageBytes: coverageBytes + bytesOf(remaining.ranges) - bytesOf(ranges) },
   };
 }
-
-export const bytesIn = (ranges: readonly ByteRange[]): number =>
-  ranges.reduce((sum, { start, end }) => sum + end - start, 0);

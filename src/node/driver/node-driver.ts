@@ -119,9 +119,8 @@ export class NodeDriver implements NodeService {
       },
     });
     const recordOf = (id: JobId): JobRecord | undefined => this.#jobs.workingRecord(id);
-    this.#reductionEffects = new ReductionEffects(ports, config, this.#inbox, worker, { view, recordOf }, (id, done) =>
-      this.#clients.status(id, done),
-    );
+    const context = { ports, config, inbox: this.#inbox, worker, view, recordOf };
+    this.#reductionEffects = new ReductionEffects(context, (id, done) => this.#clients.status(id, done));
     const parts: DriverParts = {
       config,
       inbox: this.#inbox,

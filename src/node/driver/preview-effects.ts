@@ -1,20 +1,17 @@
 /** Applies preview effects: pulls finished values from peers, merges them and replies. */
 
 import type { VertexKey } from "../../base/ids.js";
+import { take } from "../../base/take.js";
 import { encodeResult } from "../../cluster/job/result-codec.js";
-import { callableMember, type View } from "../../cluster/member.js";
-import type { Pull, Puller, ReductionEffect, ReductionInput } from "../../cluster/reduction/reduction-events.js";
+import { callableMember } from "../../cluster/member.js";
+import type { Pull, Puller, ReductionInput } from "../../cluster/reduction/reduction-events.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { NOTHING_SKIPPED } from "../../job/skipped.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PullResponder } from "../../ports/exchange.js";
-import type { DriverPorts } from "./driver-config.js";
-import type { Inbox } from "./inbox.js";
+import type { Effect, EffectContext } from "./effect-context.js";
 import { pullRequestFor } from "./pull-request.js";
-import type { VertexWorker } from "./vertex-worker.js";
-
-type Effect<Kind extends ReductionEffect["kind"]> = Extract<ReductionEffect, { kind: Kind }>;
 
 /** The vertex to preview, and the timeout. */
 type PreviewTarget = Omit<Extract<ReductionInput, { kind: "preview" }>, "kind" | "asker">;
@@ -30,36 +27,30 @@ export type Preview =
   | { readonly error: string; readonly doneBytes: number };
 
 export class PreviewEffects {
-  readonly #ports: DriverPorts;
-  readonly #inbox: Inbox;
-  readonly #worker: VertexWorker;
-  readonly #view: () => View;
+  readonly #context: EffectContext;
   readonly #pulls = new Map<Pull, Cancel>();
   readonly #requesters = new Map<Puller, PreviewRequester>();
 
-  constructor(ports: DriverPorts, inbox: Inbox, worker: VertexWorker, view: () => View) {
-    this.#ports = ports;
-    this.#inbox = inbox;
-    this.#worker = worker;
-    this.#view = view;
+  constructor(context: EffectContext) {
+    this.#context = context;
   }
 
   pull({ pull, from, manifest, vertex, key, previewMs }: Effect<"preview-pull">): void {
     const answered = (held: VertexKey | undefined, doneBytes: number): void => {
       this.#pulls.delete(pull);
-      this.#inbox.reduction({ kind: "preview-answered", pull, key: held, doneBytes });
+      this.#context.inbox.reduction({ kind: "preview-answered", pull, key: held, doneBytes });
     };
-    const member = callableMember(this.#view(), from);
+    const member = callableMember(this.#context.view(), from);
     if (member === undefined) {
       answered(undefined, 0);
       return;
     }
     const request = { ...pullRequestFor(member, manifest, vertex), kind: "reduce" as const, previewMs };
-    const cancel = this.#ports.exchange.pull(member, request, {
+    const cancel = this.#context.ports.exchange.pull(member, request, {
       onProgress: () => undefined,
-      newDraft: this.#worker.values.newDraft,
+      newDraft: this.#context.worker.values.newDraft,
       onPartial: (partial, { coveredBytes = 0, skipped = NOTHING_SKIPPED }) => {
-        this.#worker.receive(key, manifest, partial, skipped);
+        this.#context.worker.receive(key, manifest, partial, skipped);
         answered(key, coveredBytes);
       },
       onFailure: () => answered(undefined, 0),
@@ -68,18 +59,17 @@ export class PreviewEffects {
   }
 
   cancelPull(pull: Pull): void {
-    this.#pulls.get(pull)?.();
-    this.#pulls.delete(pull);
+    take(this.#pulls, pull)?.();
   }
 
   /** Starts a preview for the caller with this ID. Returns a function that cancels it. */
   ask(number: Puller, requester: PreviewRequester, target: PreviewTarget): Cancel {
     this.#requesters.set(number, requester);
-    this.#inbox.reduction({ kind: "preview", asker: number, ...target });
+    this.#context.inbox.reduction({ kind: "preview", asker: number, ...target });
     return () => {
       if (!this.#requesters.delete(number)) return;
-      this.#inbox.reduction({ kind: "preview-gone", asker: number });
-      this.#worker.cancel(keyFor(number));
+      this.#context.inbox.reduction({ kind: "preview-gone", asker: number });
+      this.#context.worker.cancel(keyFor(number));
     };
   }
 
@@ -102,13 +92,13 @@ export class PreviewEffects {
       if (requester.kind === "client") requester.done({ error: detail, doneBytes });
       else requester.responder.fail("failed", detail);
     };
-    this.#worker.merge(key, manifest, keys, {
+    this.#context.worker.merge(key, manifest, keys, {
       onProgress: () => undefined,
       onDone: () => {
         this.#requesters.delete(number);
         if (requester.kind === "client") this.#show(requester.done, key, manifest, doneBytes);
         else this.#send(requester.responder, key, doneBytes);
-        this.#worker.values.forget(key);
+        this.#context.worker.values.forget(key);
       },
       onFailed: (_failure, detail) => fail(detail),
       onLost: (lost) => fail(`the store lost the value of vertex ${lost.join(", ")}; try again`),
@@ -116,11 +106,11 @@ export class PreviewEffects {
   }
 
   #show(done: (outcome: Preview) => void, key: VertexKey, manifest: Manifest, doneBytes: number): void {
-    if (this.#ports.planner.queryPlanOf(manifest).part !== undefined) {
+    if (this.#context.ports.planner.queryPlanOf(manifest).part !== undefined) {
       done({ error: "no preview is available until the subquery has finished", doneBytes });
       return;
     }
-    this.#worker.finish(key, manifest, {
+    this.#context.worker.finish(key, manifest, {
       onDone: (table) => done(withinCap(table, manifest, doneBytes)),
       onFailed: (error) => done({ error: error.message, doneBytes }),
       onLost: () => done({ error: "the preview was lost", doneBytes }),
@@ -128,7 +118,7 @@ export class PreviewEffects {
   }
 
   #send(responder: PullResponder, key: VertexKey, doneBytes: number): void {
-    const isSent = this.#worker.values.send(key, responder, { isFound: true, coveredBytes: doneBytes });
+    const isSent = this.#context.worker.values.send(key, responder, { isFound: true, coveredBytes: doneBytes });
     if (!isSent) responder.fail("failed", "the preview was lost");
   }
 }

@@ -2,8 +2,9 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { JobId, VertexKey } from "../../base/ids.js";
+import { take } from "../../base/take.js";
 import type { JobInput } from "../../cluster/job/job-events.js";
-import type { JobFailure, JobRecord, JobResult } from "../../cluster/job/job-record.js";
+import type { JobFailure, JobResult } from "../../cluster/job/job-record.js";
 import { encodeResult, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { View } from "../../cluster/member.js";
 import type { Pull, Puller, ReductionEffect, VertexFailure } from "../../cluster/reduction/reduction-events.js";
@@ -11,10 +12,11 @@ import { ALL_BUCKETS } from "../../job/hash-bucket.js";
 import { type Manifest, manifestDigest, totalCountersOf } from "../../job/manifest.js";
 import type { LazyResultTable, ScanCounters } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
-import type { Cancel } from "../../ports/clock.js";
+import { repeatEvery } from "../../ports/clock.js";
 import type { PullResponder } from "../../ports/exchange.js";
 import { RESULT_TOO_LARGE } from "../../ports/executor.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
+import type { Effect, EffectContext } from "./effect-context.js";
 import type { Inbox } from "./inbox.js";
 import { failureOf, invalidQuery } from "./job-failures.js";
 import { PreviewEffects } from "./preview-effects.js";
@@ -54,22 +56,16 @@ export class ReductionEffects {
   readonly previews: PreviewEffects;
   readonly #sizeBound = new ResultSizeBound();
 
-  constructor(
-    ports: DriverPorts,
-    config: DriverConfig,
-    inbox: Inbox,
-    worker: VertexWorker,
-    state: { readonly view: () => View; readonly recordOf: (id: JobId) => JobRecord | undefined },
-    lookUp: (id: JobId, done: () => void) => void,
-  ) {
+  constructor(context: EffectContext, lookUp: (id: JobId, done: () => void) => void) {
+    const { ports, config, inbox, worker } = context;
     this.#ports = ports;
     this.#config = config;
     this.#inbox = inbox;
     this.#worker = worker;
-    this.#view = state.view;
+    this.#view = context.view;
     this.#lookUp = lookUp;
-    this.#pulls = new PullEffects(ports, inbox, worker, state);
-    this.previews = new PreviewEffects(ports, inbox, worker, state.view);
+    this.#pulls = new PullEffects(context);
+    this.previews = new PreviewEffects(context);
   }
 
   run(effect: ReductionEffect): void {
@@ -114,13 +110,13 @@ export class ReductionEffects {
         this.#serve(effect);
         break;
       case "serve-slices":
-        this.#serveSlices(effect);
+        this.#cutSlices(effect, true, () => this.#failPull(effect.puller, "this node lost the requested partials"));
         break;
       case "serve-places":
-        this.#takeResponder(effect.puller)?.places(effect.finished, effect.isFound);
+        take(this.responders, effect.puller)?.places(effect.finished, effect.isFound);
         break;
       case "refuse":
-        this.#takeResponder(effect.puller)?.fail(effect.failure, effect.detail);
+        take(this.responders, effect.puller)?.fail(effect.failure, effect.detail);
         return;
       case "progress":
         this.responders.get(effect.puller)?.progress(effect.progress);
@@ -159,7 +155,7 @@ export class ReductionEffects {
     };
   }
 
-  #scan({ key, manifest, vertex }: Extract<ReductionEffect, { kind: "scan" }>): void {
+  #scan({ key, manifest, vertex }: Effect<"scan">): void {
     const events = this.#workEvents(key);
     const onDone: WorkEvents["onDone"] = (stoppedAt) => {
       if (stoppedAt !== undefined) return this.#inbox.reduction({ kind: "task-done", key, spans: stoppedAt.spans });
@@ -170,7 +166,7 @@ export class ReductionEffects {
     this.#worker.scan(key, manifest, vertex, { ...events, onDone });
   }
 
-  #merge({ key, manifest, children, part, slice, isOwn }: Extract<ReductionEffect, { kind: "merge" }>): void {
+  #merge({ key, manifest, children, part, slice, isOwn }: Effect<"merge">): void {
     const minBytes = children.reduce((sum, child) => sum + this.#worker.minResultBytes(child, manifest), 0);
     if (minBytes > manifest.request.maxResultBytes) this.#failTooLarge(manifest);
     const onLost = (lost: readonly VertexKey[]): void =>
@@ -180,7 +176,7 @@ export class ReductionEffects {
     this.#worker.merge(key, manifest, children, { ...this.#workEvents(key), onLost }, how);
   }
 
-  #serve({ puller, key, manifest, vertex, want, isFound }: Extract<ReductionEffect, { kind: "serve" }>): void {
+  #serve({ puller, key, manifest, vertex, want, isFound }: Effect<"serve">): void {
     const responder = this.responders.get(puller);
     if (responder === undefined) return;
     const onLost = (): void => this.#inbox.reduction({ kind: "value-lost", puller, manifest, vertex, want });
@@ -194,24 +190,17 @@ export class ReductionEffects {
     else onLost();
   }
 
-  #serveSlices(slices: Omit<Extract<ReductionEffect, { kind: "serve-slices" }>, "kind">): void {
-    this.#cutSlices(slices, true, () => this.#failPull(slices.puller, "this node lost the requested partials"));
-  }
-
   /** Cuts slices on a worker thread, sending heartbeats to the puller meanwhile. */
   #cutSlices(
-    { puller, manifest, keys, part }: Omit<Extract<ReductionEffect, { kind: "serve-slices" }>, "kind">,
+    { puller, manifest, keys, part }: Omit<Effect<"serve-slices">, "kind">,
     isFound: boolean,
     onLost: () => void,
   ): void {
     let activity = 0;
-    let cancel: Cancel = () => undefined;
-    const heartbeat = (): void => {
+    const cancel = repeatEvery(this.#ports.clock, this.#config.protocol.pullProgressMs, () => {
       activity += 1;
       this.responders.get(puller)?.progress({ doneBytes: 0, queuedBytes: 0, isWaiting: false, activity });
-      cancel = this.#ports.clock.setTimer(this.#config.protocol.pullProgressMs, heartbeat);
-    };
-    cancel = this.#ports.clock.setTimer(this.#config.protocol.pullProgressMs, heartbeat);
+    });
     const ended = (end: () => void) => (): void => {
       cancel();
       end();
@@ -229,13 +218,7 @@ export class ReductionEffects {
   }
 
   #failPull(puller: Puller, detail: string): void {
-    this.#takeResponder(puller)?.fail("failed", detail);
-  }
-
-  #takeResponder(puller: Puller): PullResponder | undefined {
-    const responder = this.responders.get(puller);
-    this.responders.delete(puller);
-    return responder;
+    take(this.responders, puller)?.fail("failed", detail);
   }
 
   /** Turns a merged partial into a result and reports it to the job core. `isWhole` is true if nothing is missing. */
@@ -307,12 +290,7 @@ export class ReductionEffects {
     };
   }
 
-  #candidatesReady({
-    manifest,
-    key,
-    partials,
-    threshold,
-  }: Extract<ReductionEffect, { kind: "candidates-ready" }>): void {
+  #candidatesReady({ manifest, key, partials, threshold }: Effect<"candidates-ready">): void {
     const { values } = this.#worker;
     const keys = partials.map((partial, index) => {
       const one = `${key} ${index}` as VertexKey;
@@ -326,7 +304,7 @@ export class ReductionEffects {
   }
 
   /** Merges the disjoint buckets. Their union is about as small as the result, and is cached for repeated queries. */
-  #bucketsReady({ manifest, key, parts }: Extract<ReductionEffect, { kind: "parts-ready" }>): void {
+  #bucketsReady({ manifest, key, parts }: Effect<"parts-ready">): void {
     const ended = {
       ...this.#answered(manifest, key),
       onFailed: (_failure: VertexFailure, detail: string) =>
@@ -344,7 +322,7 @@ export class ReductionEffects {
   }
 
   /** Merges a cover under a key that no other job shares, because an incomplete value must never be cached. */
-  #cover({ manifest, keys, doneBytes, missing }: Extract<ReductionEffect, { kind: "cover-ready" }>): void {
+  #cover({ manifest, keys, doneBytes, missing }: Effect<"cover-ready">): void {
     if (doneBytes === 0) {
       this.#inbox.job({ kind: "root-covered", ...identityOf(manifest), answer: undefined, missing });
       return;
@@ -353,10 +331,9 @@ export class ReductionEffects {
     this.#worker.merge(key, manifest, keys, {
       onProgress: () => undefined,
       onDone: () => {
-        const covered = ({ jobId, manifestDigest: digest, result, counters, skipped }: Answer): JobInput => ({
+        const covered = ({ result, counters, skipped }: Answer): JobInput => ({
           kind: "root-covered",
-          jobId,
-          manifestDigest: digest,
+          ...identityOf(manifest),
           answer: { result, counters, skipped, doneBytes },
           missing,
         });

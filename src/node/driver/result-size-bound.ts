@@ -1,5 +1,6 @@
 /** Tracks a lower bound on the result size of each running job, from the spans scanned on this node. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { rootOf, spansOf, type Vertex, vertexName } from "../../job/tree.js";
 
@@ -14,8 +15,7 @@ export class ResultSizeBound {
 
   /** Adds a scanned vertex whose rows take `bytes`, and tests whether the result exceeds its limit. */
   exceeds(manifest: Manifest, vertex: Vertex, bytes: number): boolean {
-    const floor = this.#floors.get(manifest) ?? begin(manifest);
-    this.#floors.set(manifest, floor);
+    const floor = getOrCreate(this.#floors, manifest, begin);
     if (floor.open.delete(vertexName(vertex))) floor.bytes += bytes;
     return floor.bytes > manifest.request.maxResultBytes;
   }

@@ -1,9 +1,9 @@
 /** Drives the uplinks core of a restricted node over any kind of link. */
 
-import { assert } from "../../base/assert.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
+import { selfIn } from "../../cluster/links/gateway-core.js";
 import {
   type Directory,
   type FullNode,
@@ -14,7 +14,7 @@ import {
 } from "../../cluster/links/link-messages.js";
 import { UplinksCore } from "../../cluster/links/uplinks-core.js";
 import type { UplinksEffect, UplinksInput } from "../../cluster/links/uplinks-events.js";
-import { memberIn, type Retirement, type View } from "../../cluster/member.js";
+import type { Retirement, View } from "../../cluster/member.js";
 import type { Clock, Random } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
 import type { Store } from "../../ports/store.js";
@@ -151,8 +151,7 @@ export class UplinksDriver<Link extends UplinkEnd> {
 
 /** `isInCluster` is true for `--keep-in cluster`. */
 export function ownStatusOf(view: View, isInCluster: boolean): OwnStatus {
-  const self = memberIn(view, view.self);
-  assert(self !== undefined, "a view has its own node");
+  const self = selfIn(view);
   const { incarnation, zone, version = "", away } = self;
   const threads = Math.min(self.threads, MAX_REPORTED_THREADS);
   const sources = self.sources.map(({ name, isJournal = false, keptIn }) => ({

@@ -3,7 +3,6 @@
 import type { VertexKey } from "../../base/ids.js";
 import { messageOf } from "../../base/message-of.js";
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
-import type { LazyResultTable } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Cancel } from "../../ports/clock.js";
@@ -21,13 +20,9 @@ export interface MergeEvents extends WorkEvents {
   onLost(keys: readonly VertexKey[]): void;
 }
 
-export interface FinishEvents extends TaskEvents<LazyResultTable> {
-  /** The value is no longer available. */
-  onLost(): void;
-}
-
-export interface CutEvents extends TaskEvents<Uint8Array> {
-  /** An input value is no longer available. */
+/** The events of a task that reads stored values. */
+export interface BorrowEvents<Result> extends TaskEvents<Result> {
+  /** One of the values is missing or damaged. */
   onLost(): void;
 }
 

@@ -3,6 +3,7 @@
 import type { VertexKey } from "../../base/ids.js";
 import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import type { MapPlan } from "../../engine/plan.js";
+import { bytesOf } from "../../job/byte-ranges.js";
 import type { Manifest } from "../../job/manifest.js";
 import { isRun, type Vertex } from "../../job/tree.js";
 import { SMALL_JOB_BYTES, type Urgency, urgencyOf } from "../../job/urgency.js";
@@ -14,7 +15,7 @@ import { ExcludedPods, withExcluded } from "./excluded-pods.js";
 import { FileCheckSchedule } from "./file-check-schedule.js";
 import { FileNumbering } from "./file-numbering.js";
 import type { JobPlans } from "./job-plans.js";
-import { bytesIn, neededRanges, withinBlocks, withinParts } from "./needed-ranges.js";
+import { neededRanges, withinBlocks, withinParts } from "./needed-ranges.js";
 import type { Remaining } from "./remaining.js";
 import { rangesBySpan, stopsOf } from "./run-ranges.js";
 import { nodeSummaryStore } from "./times/node-summaries.js";
@@ -101,11 +102,11 @@ export class VertexScanner {
       const excludedBytes = this.#excluded.bytesIn(manifest, vertex);
       countSkipped("pod-filter", excludedBytes ?? 0);
       const sought = neededRanges(manifest, map, opened);
-      if (sought !== undefined) countSkipped("seeking", bytesIn(opened) - bytesIn(sought.ranges));
+      if (sought !== undefined) countSkipped("seeking", bytesOf(opened) - bytesOf(sought.ranges));
       const left = withinBlocks(sought ?? { ranges: opened, passedOver: undefined }, run.transient?.ranges ?? []);
       const needed = withExcluded(withinParts(left, parts), excludedBytes);
       const scan = { run, key, manifest, vertex, map, opened, kept, damageReports, attempt };
-      this.#skipByTime(scan, needed, bytesIn(left.ranges) === bytesIn(opened));
+      this.#skipByTime(scan, needed, bytesOf(left.ranges) === bytesOf(opened));
     };
     this.#files.open(manifest, vertex, start, lease);
   }
@@ -120,7 +121,7 @@ export class VertexScanner {
     } else if (summaries !== undefined && isWhole && manifest.request.seek?.sinceMs === undefined) {
       const counted = new SkipAndCount(summaries, manifest, map);
       const remaining = counted.prune(needed);
-      countSkipped("time-summary", bytesIn(needed.ranges) - bytesIn(remaining.ranges));
+      countSkipped("time-summary", bytesOf(needed.ranges) - bytesOf(remaining.ranges));
       this.#scanRanges(scan, remaining, { counted });
     } else this.#scanRanges(scan, needed, {});
   }
@@ -130,7 +131,7 @@ export class VertexScanner {
     const { run, key, manifest, vertex } = scan;
     const { remaining, unknown } = skip.prune(needed);
     const scanRest = (rest: Remaining, passBytes: number): void => {
-      const oldBytes = bytesIn(needed.ranges) - bytesIn(rest.ranges);
+      const oldBytes = bytesOf(needed.ranges) - bytesOf(rest.ranges);
       countSkipped("time-summary", oldBytes);
       if (!run.isOver) this.#scanRanges(scan, rest, { oldBytes, passBytes });
     };
@@ -138,7 +139,7 @@ export class VertexScanner {
       scanRest(remaining, 0);
       return;
     }
-    const [numbering, count, passBytes] = [new FileNumbering(manifest, vertex), this.#scanCounter(), bytesIn(unknown)];
+    const [numbering, count, passBytes] = [new FileNumbering(manifest, vertex), this.#scanCounter(), bytesOf(unknown)];
     const ranges = numbering.toJob(unknown);
     run.cancel = this.#ports.executor.scan(
       { work: `${key} times`, urgency: urgencyFor(scan, passBytes), map: skip.timesPlan, ranges, needsZones: "only" },
@@ -171,10 +172,10 @@ export class VertexScanner {
     const count = this.#scanCounter();
     const checks = new FileCheckSchedule(this.#ports.clock);
     // With many files the ranges are large, so the callbacks must not capture them.
-    const scannedBytes = bytesIn(ranges);
+    const scannedBytes = bytesOf(ranges);
     const name = onlyFileOf(opened);
     // The counters of input that is passed over belong to no particular span.
-    const isDue = scannedBytes === bytesIn(opened) && !passedOver?.coverageBytes ? run.stopFlag : undefined;
+    const isDue = scannedBytes === bytesOf(opened) && !passedOver?.coverageBytes ? run.stopFlag : undefined;
     const offset = opened[0]?.start ?? 0;
     const numbering = new FileNumbering(manifest, vertex);
     const attempt = { ...scan, opened: [] };

@@ -17,8 +17,7 @@ import { JobPlans } from "./job-plans.js";
 import type { PartialLoan } from "./partial-loan.js";
 import { type OldPrefix, oldPrefixes } from "./times/skip-old.js";
 import {
-  type CutEvents,
-  type FinishEvents,
+  type BorrowEvents,
   failureOfError,
   type MergeEvents,
   type TransientScan,
@@ -27,10 +26,6 @@ import {
 } from "./vertex-run.js";
 import { VertexScanner } from "./vertex-scanner.js";
 import { type SkippedOf, VertexValues } from "./vertex-values.js";
-
-interface BorrowEvents<Result> extends TaskEvents<Result> {
-  onLost(): void;
-}
 
 /** A result that is being computed. `release` unpins its partials. */
 interface Finishing {
@@ -144,12 +139,8 @@ export class VertexWorker {
   }
 
   /** Cuts one bucket from local values and merges the slices. Calls `onLost` if a value is gone. */
-  cutSlices(manifest: Manifest, keys: readonly VertexKey[], part: HashBucket, events: CutEvents): void {
-    const cut: BorrowEvents<PartialHandle> = {
-      onDone: (handle) => events.onDone(handle.encoded()),
-      onFailed: (error) => events.onFailed(error),
-      onLost: () => events.onLost(),
-    };
+  cutSlices(manifest: Manifest, keys: readonly VertexKey[], part: HashBucket, events: BorrowEvents<Uint8Array>): void {
+    const cut = { ...events, onDone: (handle: PartialHandle) => events.onDone(handle.encoded()) };
     this.#borrow(keys, cut, (sources, ended) => {
       this.#ports.executor.merge(this.plans.planOf(manifest).map, sources, ended, {
         part,
@@ -310,7 +301,7 @@ export class VertexWorker {
   }
 
   /** Turns the root's partial into the result. Calls `onLost` if the store has lost it. */
-  finish(key: VertexKey, manifest: Manifest, events: FinishEvents): void {
+  finish(key: VertexKey, manifest: Manifest, events: BorrowEvents<LazyResultTable>): void {
     const handle = this.values.handleOf(key);
     this.#borrow(handle === undefined ? [key] : [], events, (sources, ended, release) => {
       const { maxResultBytes } = manifest.request;

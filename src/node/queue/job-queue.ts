@@ -10,7 +10,7 @@ import { isoTime } from "../../base/iso-time.js";
 import { messageOf } from "../../base/message-of.js";
 import { type JobRequest, jobIdOf } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
-import type { Cancel, Clock } from "../../ports/clock.js";
+import { type Cancel, type Clock, repeatEvery } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
 import type { Broker, QueueMessage } from "../../transport/nats/broker.js";
 import type { AuditEntry } from "../data-dir/audit-log.js";
@@ -103,12 +103,7 @@ export class JobQueue {
   async #handle(message: QueueMessage, broker: Broker): Promise<void> {
     const { clock, log } = this.#ports;
     const id = message.id ?? message.serial;
-    let stopExtending = (): void => undefined;
-    const extend = (): void => {
-      message.extend();
-      stopExtending = clock.setTimer(EXTEND_MS, extend);
-    };
-    stopExtending = clock.setTimer(EXTEND_MS, extend);
+    const stopExtending = repeatEvery(clock, EXTEND_MS, () => message.extend());
     try {
       const result = await this.#resultOf(id, message, broker).catch((error: unknown) => {
         const failure = error instanceof QueueError ? error : new QueueError("internal", messageOf(error));

@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import { durationMs } from "../../base/duration.js";
+import { messageOf } from "../../base/message-of.js";
 import { exactMsOf } from "../../base/unix-time.js";
 import { jsonLabels, jsonObject, suggestion } from "../../engine/front/display.js";
 import { parseInZone } from "../../engine/front/time.js";
@@ -85,7 +86,7 @@ function fieldsOf(body: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(body);
   } catch (error) {
-    throw malformed(`the message is not valid JSON: ${error instanceof Error ? error.message : error}`);
+    throw malformed(`the message is not valid JSON: ${messageOf(error)}`);
   }
 }
 

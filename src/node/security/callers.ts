@@ -4,6 +4,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
+import { getOrCache, getOrCreate } from "../../base/get-or-create.js";
 import { principalOf } from "../../credentials/certificates.js";
 import { expiredText } from "../../credentials/expiry.js";
 import type { Caller } from "./rights.js";
@@ -36,9 +37,7 @@ const known = new WeakMap<Trust, Callers>();
 
 /** Returns the instance that all listeners of a node share. */
 export function callersOf(trust: Trust | undefined): Callers {
-  const callers = (trust && known.get(trust)) ?? new Callers(trust);
-  if (trust !== undefined) known.set(trust, callers);
-  return callers;
+  return trust === undefined ? new Callers(trust) : getOrCreate(known, trust, () => new Callers(trust));
 }
 
 export class Callers {
@@ -79,15 +78,12 @@ export class Callers {
   #parse({ raw, fingerprint256 }: PeerCertificate, issuer: string): ParsedCertificate {
     if (issuer !== this.#issuer) this.#cache.clear();
     this.#issuer = issuer;
-    const known = this.#cache.get(fingerprint256);
-    if (known !== undefined) return known;
-    const certificate = new X509Certificate(raw);
-    const isFromIssuer = certificate.verify(new X509Certificate(issuer).publicKey);
-    const principal = isFromIssuer ? principalOf(certificate) : undefined;
-    const parsed = { principal, isFromIssuer, expiresAtMs: Date.parse(certificate.validTo) };
-    if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
-    this.#cache.set(fingerprint256, parsed);
-    return parsed;
+    return getOrCache(this.#cache, MAX_CACHED, fingerprint256, () => {
+      const certificate = new X509Certificate(raw);
+      const isFromIssuer = certificate.verify(new X509Certificate(issuer).publicKey);
+      const principal = isFromIssuer ? principalOf(certificate) : undefined;
+      return { principal, isFromIssuer, expiresAtMs: Date.parse(certificate.validTo) };
+    });
   }
 }
 

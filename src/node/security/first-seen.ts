@@ -1,6 +1,7 @@
 /** A persistent record of when this node first saw each peer or user. */
 
 import { existsSync, readFileSync } from "node:fs";
+import { succeeds } from "../../base/or-else.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 
 export class FirstSeen {
@@ -20,11 +21,8 @@ export class FirstSeen {
   record(key: string): void {
     if (this.#times.has(key)) return;
     this.#times.set(key, Date.now());
-    try {
-      replaceFile(this.#path, `${JSON.stringify(this.times)}\n`, 0o600);
-    } catch {
-      // The record is advisory, so a full disk must not lock anyone out. The next write includes this entry.
-    }
+    // The record is advisory, so a full disk must not lock anyone out. The next write includes this entry.
+    succeeds(() => replaceFile(this.#path, `${JSON.stringify(this.times)}\n`, 0o600));
   }
 
   /** Unix time in milliseconds, by peer id or user name. */

@@ -4,6 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { NodeId } from "../../base/ids.js";
 import { messageOf } from "../../base/message-of.js";
+import { serialQueue } from "../../base/serial-queue.js";
 import type { Credential } from "../../credentials/certificates.js";
 import {
   type ClusterFile,
@@ -93,7 +94,7 @@ class NodeTrust implements Trust {
   #issuerHash: string;
   #credential: Credential;
   #pass: string;
-  #renewals: Promise<void> = Promise.resolve();
+  readonly #inTurn = serialQueue();
 
   constructor(dataDir: string, id: NodeId, file: ClusterFile, credential: Credential) {
     this.#dataDir = dataDir;
@@ -127,9 +128,7 @@ class NodeTrust implements Trust {
 
   /** Many peers bring the same file at once. Renewals take turns, so that only the first one starts a thread to sign. */
   renew(file: ClusterFile): Promise<void> {
-    const renewal = this.#renewals.then(() => this.#switchTo(file));
-    this.#renewals = renewal.catch(() => undefined);
-    return renewal;
+    return this.#inTurn(() => this.#switchTo(file));
   }
 
   async #switchTo(file: ClusterFile): Promise<void> {

@@ -7,13 +7,11 @@ import { ConfigError } from "./config.js";
 
 /** Throws a {@link ConfigError} for the first source that is unusable. */
 export function checkSources(sources: readonly DeclaredSource[]): void {
-  for (const source of sources) checkSource(source);
-}
-
-function checkSource(source: DeclaredSource): void {
-  const problem =
-    "location" in source ? sourceTypeOf(source.location)?.problemWith(source) : directoryProblem(source.directory);
-  if (problem !== undefined) throw new ConfigError("bad-value", `the source "${source.name}" ${problem}`);
+  for (const source of sources) {
+    const problem =
+      "location" in source ? sourceTypeOf(source.location)?.problemWith(source) : directoryProblem(source.directory);
+    if (problem !== undefined) throw new ConfigError("bad-value", `the source "${source.name}" ${problem}`);
+  }
 }
 
 const directoryProblem = (directory: string): string | undefined =>

@@ -6,6 +6,7 @@ import { parseByteSize } from "../../base/byte-size.js";
 import { CodedError } from "../../base/coded-error.js";
 import { durationMs } from "../../base/duration.js";
 import { isHost, isHostPort } from "../../base/host-port.js";
+import { orElse } from "../../base/or-else.js";
 import { nearestName } from "../../engine/front/display.js";
 import { timeZoneNamed } from "../../engine/front/time.js";
 import type { Submitter } from "../../job/submitter.js";
@@ -24,7 +25,14 @@ import {
   podCredentialsOf,
   problemWithPodEnrollment,
 } from "./kubernetes-settings.js";
-import { NODE_SETTINGS, SETTING_NAMES, type Setting, type SettingName, type SettingType } from "./node-settings.js";
+import {
+  type Given,
+  NODE_SETTINGS,
+  SETTING_NAMES,
+  type Setting,
+  type SettingName,
+  type SettingType,
+} from "./node-settings.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
 import { ignoredOnRestrictedNode, isRestrictedNode, problemOnRestrictedNode } from "./restricted-settings.js";
 import { parseResultCap, RESULT_CAP_HINT } from "./result-cap.js";
@@ -212,7 +220,7 @@ function valuesIn(sources: readonly SettingSource[], name: SettingName): readonl
   return source === undefined ? [] : validatedValues(name, source, source.values[name]);
 }
 
-function restrictionOf(given: (name: SettingName) => readonly string[], dataDir: string): NodeConfig["restricted"] {
+function restrictionOf(given: Given, dataDir: string): NodeConfig["restricted"] {
   if (!isRestrictedNode(given, dataDir)) return undefined;
   const problem = problemOnRestrictedNode(given);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
@@ -221,15 +229,11 @@ function restrictionOf(given: (name: SettingName) => readonly string[], dataDir:
 
 /** Returns the absolute path, and also its target if it leads through a symlink. */
 function absolutePathsOf(path: string): readonly string[] {
-  try {
-    return [...new Set([resolve(path), realpathSync(path)])];
-  } catch {
-    // Loading the key reports the error.
-    return [resolve(path)];
-  }
+  // If the file is missing, loading the key reports the error.
+  return orElse(() => [...new Set([resolve(path), realpathSync(path)])], [resolve(path)]);
 }
 
-function queueOf(given: (name: SettingName) => readonly string[]): QueueConfig | undefined {
+function queueOf(given: Given): QueueConfig | undefined {
   const [[url], [name = "logmr"], [user = "queue"]] = [given("queue"), given("queue-name"), given("queue-user")];
   // The sources are part of each request, which must be the same on every node.
   const sources = [...new Set(given("queue-sources"))].sort();

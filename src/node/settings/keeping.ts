@@ -17,7 +17,7 @@ import { isWithin } from "../../sources/files/walk-files.js";
 import { JOURNAL } from "../../sources/journal/journal-name.js";
 import { isS3Url, problemWithUrl } from "../../sources/model/object-url.js";
 import type { ServerEncryption } from "../../sources/objects/put-object.js";
-import type { SettingName } from "./node-settings.js";
+import type { Given } from "./node-settings.js";
 
 export const MIN_DELAY_MS = 100;
 
@@ -28,8 +28,7 @@ export function problemWithDestination(text: string): string | undefined {
   return problem && `the URL ${problem}`;
 }
 
-/** `given` returns the validated values of a setting. */
-export function keepSettingsOf(given: (name: SettingName) => readonly string[], isRestricted = false): KeepSettings {
+export function keepSettingsOf(given: Given, isRestricted = false): KeepSettings {
   const [[destination], [delay = ""], [minFree]] = [given("keep-in"), given("keep-delay"), given("keep-min-free")];
   const podSources = given("kubernetes-enroll-sources");
   const [keyId] = given("keep-sse-key");

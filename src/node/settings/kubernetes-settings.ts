@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { durationMs } from "../../base/duration.js";
 import { MAX_RESTRICTED_SOURCES } from "../../cluster/member.js";
-import type { SettingName } from "./node-settings.js";
+import type { Given, SettingName } from "./node-settings.js";
 
 export interface KubernetesSettings {
   /** The name of the Kubernetes node that this process runs on. */
@@ -30,9 +30,6 @@ export interface PodCredentials {
   /** The `fingerprintOf` the cluster's issuer. */
   readonly fingerprint: string;
 }
-
-/** Returns the validated values of a setting. */
-type Given = (name: SettingName) => readonly string[];
 
 export function kubernetesOf(given: Given): KubernetesSettings | undefined {
   const [[node], [account]] = [given("kubernetes-node"), given("kubernetes-enroll")];

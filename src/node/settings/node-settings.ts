@@ -284,3 +284,6 @@ export const NODE_SETTINGS = {
 export type SettingName = keyof typeof NODE_SETTINGS;
 
 export const SETTING_NAMES = Object.keys(NODE_SETTINGS) as readonly SettingName[];
+
+/** Returns the validated values of a setting. */
+export type Given = (name: SettingName) => readonly string[];

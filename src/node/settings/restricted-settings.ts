@@ -6,7 +6,7 @@ import { RESTRICTED_ZONE } from "../../credentials/restricted-identity.js";
 import { enrollmentFile, readSecret } from "../../credentials/secret-files.js";
 import { RESTRICTED_PREFIX } from "../../credentials/tokens.js";
 import { isS3Url } from "../../sources/model/object-url.js";
-import { SETTING_NAMES, type SettingName } from "./node-settings.js";
+import { type Given, SETTING_NAMES, type SettingName } from "./node-settings.js";
 
 /** A string other than these is the reason why the setting is refused. */
 type Verdict = "applies" | "ignored" | `because ${string}`;
@@ -47,9 +47,6 @@ export const ON_RESTRICTED_NODE: Readonly<Record<SettingName, Verdict>> = {
   metrics: "because it has no port that Prometheus could scrape",
   ephemeral: "because it has only private logs",
 };
-
-/** Returns the validated values of a setting. */
-type Given = (name: SettingName) => readonly string[];
 
 /** Whether the node has enrolled with a restricted token, or is about to. A token file that is no longer needed may be gone. */
 export function isRestrictedNode(given: Given, dataDir: string): boolean {

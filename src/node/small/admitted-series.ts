@@ -3,6 +3,7 @@
  * A request's own claim to continue such work proves nothing.
  */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import type { JobId } from "../../base/ids.js";
 import type { Clock } from "../../ports/clock.js";
 
@@ -19,7 +20,7 @@ interface Series {
 export class AdmittedSeries {
   readonly #clock: Pick<Clock, "nowMs">;
   /** By the IDs of each series' snapshot, queries and jobs, oldest first. */
-  readonly #series = new Map<JobId, Series>();
+  readonly #series = new BoundedMap<JobId, Series>(MAX_IDS);
 
   constructor(clock: Pick<Clock, "nowMs">) {
     this.#clock = clock;
@@ -28,7 +29,7 @@ export class AdmittedSeries {
   /** Records work that has passed admission. */
   begin(user: string, ids: readonly JobId[]): void {
     const series = { user, admittedMs: this.#clock.nowMs(), jobs: 0 };
-    for (const id of ids) this.#add(id, series);
+    for (const id of ids) this.#series.set(id, series);
   }
 
   /** Adds the job `id` to the series of that ID or of one in `earlier`. Returns false if there is none within its limits. */
@@ -40,16 +41,7 @@ export class AdmittedSeries {
     const series = [id, ...earlier].map((one) => this.#series.get(one)).find(isOpen);
     if (series === undefined) return false;
     series.jobs += 1;
-    this.#add(id, series);
-    return true;
-  }
-
-  #add(id: JobId, series: Series): void {
-    this.#series.delete(id);
     this.#series.set(id, series);
-    for (const oldest of this.#series.keys()) {
-      if (this.#series.size <= MAX_IDS) return;
-      this.#series.delete(oldest);
-    }
+    return true;
   }
 }

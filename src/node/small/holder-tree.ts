@@ -10,7 +10,7 @@ import { ringHash } from "../../base/ring-hash.js";
 import { callableMember, isFull, isRestrictedIn, type Member, memberIn, type View } from "../../cluster/member.js";
 import type { CallFailure } from "../../job/holder-failure.js";
 import { isEvaluation } from "../../job/submitter.js";
-import type { Cancel } from "../../ports/clock.js";
+import { type Cancel, repeatEvery } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
 import { Admission } from "../../runtime/admission/admission.js";
 import { combineReplies, failedReply, NOTHING_SCANNED } from "./combine-replies.js";
@@ -121,12 +121,10 @@ export class HolderTree {
     const omitsLate = request.omitsLate === true;
     // Once its own task has ended, this node decides which of the other holders are late.
     let own = request.tasks.some(({ holder }) => holder === driver.self.id) ? "pending" : "end";
-    const beat = (): void => {
+    const stopHeartbeat = repeatEvery(clock, driver.protocol.pullProgressMs, () => {
       if (!omitsLate || own !== "pending") events.heartbeat();
       if (own === "progress") own = "pending";
-      stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
-    };
-    let stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
+    });
     this.serving += 1;
     lifetime.own(() => {
       this.serving -= 1;
@@ -205,12 +203,8 @@ export class HolderTree {
       if (relay?.state === "alive" && relay.demoted !== true) break;
     }
     if (relay === undefined) {
-      done(
-        failedReply(
-          request.tasks.map(({ holder }) => holder),
-          "unreachable",
-        ),
-      );
+      const holders = request.tasks.map(({ holder }) => holder);
+      done(failedReply(holders, "unreachable"));
       return;
     }
     const { id } = relay;

@@ -9,32 +9,35 @@ import type { RecentTrouble } from "./recent-trouble.js";
 
 export type Asked = Pick<HolderRequest, "action" | "questions" | "header" | "tasks">;
 
-interface Terms extends Pick<HolderRequest, "isOfSnapshot" | "submitter"> {
+export interface HolderTerms {
   readonly isFollowUp: boolean;
   readonly omitsLate: boolean;
-  /** Whether an earlier query has opened the snapshot. */
-  readonly continuesSnapshot: boolean;
   /** See `StragglerTerms`. */
   readonly onUneven: () => void;
   readonly isRefusing: () => boolean;
   readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
-interface Context {
+interface Terms extends HolderTerms, Pick<HolderRequest, "isOfSnapshot" | "submitter"> {
+  /** Whether an earlier query has opened the snapshot. */
+  readonly continuesSnapshot: boolean;
+}
+
+export interface HolderContext {
   readonly tree: HolderTree;
   readonly lateHolders: LateHolders;
   readonly trouble: RecentTrouble;
 }
 
 export class QueryHolders {
-  readonly #context: Context;
+  readonly #context: HolderContext;
   readonly #terms: Terms;
   readonly #lifetime: Lifetime;
   readonly #answered = new Set<NodeId>();
   readonly #omitted = new Set<NodeId>();
   #hasAsked = false;
 
-  constructor(context: Context, terms: Terms, lifetime: Lifetime) {
+  constructor(context: HolderContext, terms: Terms, lifetime: Lifetime) {
     this.#context = context;
     this.#terms = terms;
     this.#lifetime = lifetime;

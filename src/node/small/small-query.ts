@@ -21,39 +21,27 @@ import { mayBeSmall } from "../../planner/planner.js";
 import { factsOf, type OpenedSnapshot } from "../../planner/snapshot-facts.js";
 import type { HolderReply, HolderTask, NotScanned, OmittedBytes, Scanned } from "../../ports/holder-requests.js";
 import type { Forecasts } from "./forecasts.js";
-import type { HolderTree } from "./holder-tree.js";
-import type { LateHolders } from "./late-holders.js";
 import { MAX_HEADER_CHARACTERS } from "./limits.js";
 import { type Guess, ListingRound } from "./listing-round.js";
-import { type Asked, QueryHolders } from "./query-holders.js";
-import type { RecentTrouble } from "./recent-trouble.js";
+import { type Asked, type HolderContext, type HolderTerms, QueryHolders } from "./query-holders.js";
 import type { SmallPorts } from "./small-ports.js";
 import type { SmallOutcome, SnapshotTerms } from "./small-service.js";
 import { endedStatus } from "./small-status.js";
 import { decodeSnapshotState, encodeSnapshotState } from "./snapshot-state.js";
 
-export interface QueryContext extends SmallPorts {
-  readonly tree: HolderTree;
+export interface QueryContext extends SmallPorts, HolderContext {
   readonly forecasts: Forecasts;
-  readonly lateHolders: LateHolders;
-  readonly trouble: RecentTrouble;
   /** The manifests that jobs are about to continue, by the ID of their snapshot. */
   readonly handovers: { set(id: JobId, manifest: Manifest): void };
 }
 
-export interface QueryTerms {
+export interface QueryTerms extends HolderTerms {
   readonly id: JobId;
   readonly clientKey: string;
   /** Absent if the snapshot is only to be opened. */
   readonly request: JobRequest | undefined;
   /** Absent for a single query. */
   readonly snapshot: (SnapshotTerms & { readonly id: JobId }) | undefined;
-  readonly isFollowUp: boolean;
-  readonly omitsLate: boolean;
-  /** See `StragglerTerms`. */
-  readonly onUneven: () => void;
-  readonly isRefusing: () => boolean;
-  readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
 type Snapshot = NonNullable<QueryTerms["snapshot"]>;
@@ -93,20 +81,11 @@ export class SmallQuery {
 
   /** `onEnd` must end the `lifetime`, which withdraws the requests to the holders. */
   constructor(context: QueryContext, terms: QueryTerms, lifetime: Lifetime, onEnd: (outcome: SmallOutcome) => void) {
-    const { request, snapshot, isFollowUp, omitsLate, onUneven, isRefusing, onStalled } = terms;
+    const { id: _id, clientKey: _clientKey, request, snapshot, ...holderTerms } = terms;
     const state = snapshot?.state;
     const { submitter } = request ?? snapshot?.request ?? {};
-    const common = {
-      isOfSnapshot: snapshot !== undefined,
-      continuesSnapshot: state !== undefined,
-      submitter,
-      isFollowUp,
-      omitsLate,
-      onUneven,
-      isRefusing,
-      onStalled,
-    };
-    this.#holders = new QueryHolders(context, common, lifetime);
+    const ofSnapshot = { isOfSnapshot: snapshot !== undefined, continuesSnapshot: state !== undefined };
+    this.#holders = new QueryHolders(context, { ...ofSnapshot, submitter, ...holderTerms }, lifetime);
     this.#context = context;
     this.#terms = terms;
     this.#lifetime = lifetime;

@@ -6,6 +6,7 @@
 import type { NodeId } from "../../base/ids.js";
 import type { Lifetime } from "../../base/lifetime.js";
 import { memberIn } from "../../cluster/member.js";
+import { repeatEvery } from "../../ports/clock.js";
 import type { SmallPorts } from "./small-ports.js";
 
 export interface StragglerTerms {
@@ -57,12 +58,7 @@ export class Stragglers {
     this.#answered = terms.answered ?? 0;
     this.#startMs = ports.clock.nowMs();
     this.#checkedAtMs = this.#startMs;
-    const check = (): void => {
-      stopChecking = ports.clock.setTimer(ports.driver.protocol.idleTickMs, check);
-      this.#check();
-    };
-    let stopChecking = ports.clock.setTimer(ports.driver.protocol.idleTickMs, check);
-    lifetime.own(() => stopChecking());
+    lifetime.own(repeatEvery(ports.clock, ports.driver.protocol.idleTickMs, () => this.#check()));
   }
 
   /** Watches a part until its lifetime ends. Returns the function that records its progress. */

@@ -37,7 +37,7 @@ function previews() {
   const retired = retiredRecord(memberOf("b"), { by: "a", atMs: 0 });
   const alone = viewOf("a", "a");
   const view = (): View => ({ ...alone, members: [...alone.members, retired] });
-  const effects = new PreviewEffects(ports, inbox, worker, view);
+  const effects = new PreviewEffects({ ports, config, inbox, worker, view, recordOf: () => undefined });
   const keys = ["first", "second"].map((name) => name as VertexKey);
   for (const [at, key] of keys.entries()) worker.receive(key, manifest, Uint8Array.of(at), []);
   const peer: PreviewRequester = {

@@ -23,7 +23,7 @@ export interface StatusServer {
   /** The bound address, with the actual port. */
   readonly address: string;
   /** Starts reporting on the node. Until then, every path except `/livez` responds with 503. */
-  serve(metrics: NodeMetrics, node: Pick<NodeService, "view" | "isReady">): void;
+  serve(metrics: NodeMetrics, node: Serving["node"]): void;
   stop(): Promise<void>;
 }
 

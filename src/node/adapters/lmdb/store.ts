@@ -7,6 +7,7 @@ import { chmodSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { DiskSpace } from "../../../base/disk-space.js";
 import type { JobId, VertexKey } from "../../../base/ids.js";
+import { succeeds } from "../../../base/or-else.js";
 import type { Store } from "../../../ports/store.js";
 import type { VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
 import { dataKey, type Key } from "../../../runtime/encryption.js";
@@ -135,11 +136,8 @@ async function openRecords(
 
 /** The stores have log text and the URLs of alert receivers. Earlier releases let others read them, as the data directory may allow. */
 function hideFromOthers(path: string): void {
-  try {
-    chmodSync(path, statSync(path).mode & 0o700);
-  } catch {
-    // Only the file's owner can change its mode, and some file systems have no modes.
-  }
+  // Only the file's owner can change its mode, and some file systems have no modes.
+  succeeds(() => chmodSync(path, statSync(path).mode & 0o700));
 }
 
 class LmdbStore implements Store {

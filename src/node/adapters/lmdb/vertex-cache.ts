@@ -6,7 +6,7 @@
 
 import { type DiskSpace, usableBytesOf } from "../../../base/disk-space.js";
 import type { VertexKey } from "../../../base/ids.js";
-import { orElse } from "../../../base/or-else.js";
+import { orElse, succeeds } from "../../../base/or-else.js";
 import { sealedBytes, sealValue } from "../../../base/sealed-value.js";
 import type {
   PartialDraft,
@@ -87,11 +87,8 @@ export class VertexCache implements VertexFilesPort {
   reserve(bytes: number): void {
     const before = this.#availableBytes;
     this.#availableBytes = Math.max(0, this.quotaBytes - bytes);
-    try {
-      if (this.#availableBytes < before) this.#evictFor(0);
-    } catch {
-      // The disk is full or failing. The next write evicts again.
-    }
+    // If the disk is full or failing, the next write evicts again.
+    if (this.#availableBytes < before) succeeds(() => this.#evictFor(0));
   }
 
   get(key: VertexKey): Uint8Array | undefined {
@@ -127,16 +124,10 @@ export class VertexCache implements VertexFilesPort {
 
   draft(key: VertexKey): PartialDraft {
     const path = this.#files.draftPath(key);
-    try {
-      return {
-        key,
-        path,
-        maxBytes: Math.min(this.#availableBytes - this.#files.heldBytes, this.#currentDiskBudget().bytes),
-      };
-    } catch {
-      // If the free space cannot be determined, assume that there is none.
-      return { key, path, maxBytes: 0 };
-    }
+    const roomBytes = (): number =>
+      Math.min(this.#availableBytes - this.#files.heldBytes, this.#currentDiskBudget().bytes);
+    // If the free space cannot be determined, assume that there is none.
+    return { key, path, maxBytes: orElse(roomBytes, 0) };
   }
 
   receive(): ReceivingDraft {

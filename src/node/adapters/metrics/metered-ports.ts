@@ -74,21 +74,18 @@ function meteredPull(events: PullEvents, metrics: NodeMetrics): PullEvents {
   const ended = (outcome: PullOutcome): number => end({ outcome });
   const { onLocations } = events;
   return {
-    onProgress: (progress) => events.onProgress(progress),
-    newDraft: events.newDraft,
+    ...events,
     onPartial: (partial, origin) => {
       ended("partial");
       metrics.receivedBytes.inc(lengthOf(partial));
       events.onPartial(partial, origin);
     },
-    ...(onLocations === undefined
-      ? {}
-      : {
-          onLocations: (finished, isFound) => {
-            ended("places");
-            onLocations.call(events, finished, isFound);
-          },
-        }),
+    ...(onLocations && {
+      onLocations: (finished, isFound) => {
+        ended("places");
+        onLocations.call(events, finished, isFound);
+      },
+    }),
     onFailure: (failure, detail) => {
       ended(failure === "code-failed" ? "failed" : failure);
       events.onFailure(failure, detail);

@@ -7,12 +7,13 @@ import { groupBy } from "../../../base/group-by.js";
 import { maySkip } from "../../../base/skip-steps.js";
 import type { MapPlan } from "../../../engine/plan.js";
 import { datedLimitsOf, hasZoneMap, timesPlanOf } from "../../../engine/plan-time.js";
+import { bytesOf } from "../../../job/byte-ranges.js";
 import type { Manifest, ManifestFile, ScanHeader } from "../../../job/manifest.js";
 import { NO_COUNTERS } from "../../../job/result.js";
 import type { ByteRange } from "../../../job/tree.js";
 import { isGrowing } from "../../../planner/manifest-files.js";
 import type { ScanRange, ZoneStats } from "../../../ports/executor.js";
-import { bytesIn, reducedTo } from "../needed-ranges.js";
+import { reducedTo } from "../needed-ranges.js";
 import type { Remaining } from "../remaining.js";
 import { ALL_TIMES, type Block, type Bounds, blockOf, boundsOf, isOutside, newBlocksIn, without } from "./blocks.js";
 import { readingOf, timedBlocks } from "./readings.js";
@@ -91,7 +92,7 @@ export function oldPrefixes(
     if (old === undefined || known === undefined) return undefined;
     const blocks = old.blocksOf(known);
     const [first] = without({ start: 0, end: file.scanSize }, old.needless(blocks, file));
-    return { end: first?.start ?? file.scanSize, unknownBytes: file.scanSize - bytesIn(blocks) };
+    return { end: first?.start ?? file.scanSize, unknownBytes: file.scanSize - bytesOf(blocks) };
   };
 }
 
@@ -123,7 +124,7 @@ export class SkipOld {
       if (first === undefined || known === undefined) continue;
       for (const part of this.#unknownParts(known, blocks, ofFile)) unknown.push({ ...first, ...part });
     }
-    const isWorthPass = bytesIn(unknown) >= MIN_PASS_BYTES || unknown.some(({ encoding }) => encoding !== undefined);
+    const isWorthPass = bytesOf(unknown) >= MIN_PASS_BYTES || unknown.some(({ encoding }) => encoding !== undefined);
     // Only one thread can read an archive, so the others should not run out of work before it starts.
     unknown.sort((left, right) => Number(left.encoding === undefined) - Number(right.encoding === undefined));
     return { remaining: reducedTo(all, ranges), unknown: isWorthPass ? unknown : [] };
@@ -149,7 +150,7 @@ export class SkipOld {
     // An archive that was written within the range would probably be decoded twice.
     if (file.encoding !== undefined) return blocks.length === 0 && file.mtimeMs < this.#old.sinceMs ? [whole] : [];
     const isLasting = ({ end }: ByteRange): boolean => end < text.sealedSize || !isGrowing(file, this.#nowMs);
-    const isMostlyNeeded = (part: ByteRange): boolean => 2 * bytesIn(without(part, needed)) <= part.end - part.start;
+    const isMostlyNeeded = (part: ByteRange): boolean => 2 * bytesOf(without(part, needed)) <= part.end - part.start;
     return without(whole, blocks)
       .flatMap((gap) => newBlocksIn(gap, text.sealedSize))
       .filter((part) => isLasting(part) && isMostlyNeeded(part));

@@ -1,6 +1,7 @@
 /** A time summary, and its stored form. That is JSON, because it is small and each store adds a checksum. */
 
 import { decodeJson, encodeJson } from "../../../base/json-bytes.js";
+import { orElse } from "../../../base/or-else.js";
 import type { Block } from "./blocks.js";
 
 /** How a scan reads a file. It consists of digests, so that a summary has no text. */
@@ -66,10 +67,6 @@ export const encodeSummary = (summary: Summary): Uint8Array =>
 
 /** Returns an empty summary for malformed input. */
 export function decodeSummary(encoded: Uint8Array): Summary {
-  try {
-    const readings = decodeJson(encoded) as readonly (Reading & { readonly blocks: readonly Row[] })[];
-    return readings.map((reading) => ({ ...reading, blocks: reading.blocks.map(blockOf) }));
-  } catch {
-    return [];
-  }
+  const readings = () => decodeJson(encoded) as readonly (Reading & { readonly blocks: readonly Row[] })[];
+  return orElse(() => readings().map((reading) => ({ ...reading, blocks: reading.blocks.map(blockOf) })), []);
 }

@@ -8,6 +8,7 @@
 
 import { Cache } from "../../../base/cache.js";
 import { CACHES } from "../../../base/cache-limits.js";
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { arrivalsWithin } from "../../../job/arrivals.js";
 import type { ManifestFile } from "../../../job/manifest.js";
 import { LEAF_BYTES } from "../../../job/tree.js";
@@ -106,11 +107,9 @@ export class TimeSummaries {
   }
 
   #entryOf(text: SummarizedText): Entry {
-    const known = this.#entries.get(text.id);
-    if (known !== undefined) return known;
-    const stored = this.#store.load(text);
-    const entry = { summary: stored === undefined ? [] : decodeSummary(stored), unsavedBytes: 0 };
-    this.#entries.set(text.id, entry);
-    return entry;
+    return getOrCreate(this.#entries, text.id, () => {
+      const stored = this.#store.load(text);
+      return { summary: stored === undefined ? [] : decodeSummary(stored), unsavedBytes: 0 };
+    });
   }
 }

@@ -40,19 +40,10 @@ export const SSO_IS_OFF = "single sign-on is not set up; an administrator must r
 /** After this time, a token is refused for its age. */
 const REMEMBERED_MS = (MAX_AGE_SECONDS + BACKDATED_SECONDS + 2 * CLOCK_TOLERANCE_SECONDS) * 1000;
 
-const providerOf = ({
-  issuer,
-  scopes,
-  clientId,
-  cliClientId,
-  cliClientSecret,
-  cliPort,
-  clientAuth,
-  usesProxy,
-}: SsoSettings): Provider => ({
-  ...{ issuer, scope: scopes.join(" "), clientId },
-  ...{ cliClientId, cliClientSecret, cliPort, clientAuth, usesProxy },
-});
+function providerOf(settings: SsoSettings): Provider {
+  const { issuer, scopes, clientId, cliClientId, cliClientSecret, cliPort, clientAuth, usesProxy } = settings;
+  return { issuer, scope: scopes.join(" "), clientId, cliClientId, cliClientSecret, cliPort, clientAuth, usesProxy };
+}
 
 export class SingleSignOn {
   readonly #trust: SsoTrust;

@@ -31,7 +31,7 @@ import { Tunnel } from "./tunnel.js";
 type ClientClass<Service> = new (address: string, credentials: ChannelCredentials, options: ClientOptions) => Service;
 
 /** A shared connection might be waiting in the kernel's backoff. */
-const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
+export const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
 
 /** The calls to a restricted member that are not part of the exchange. The message of an error follows the member's name. */
 export interface RestrictedCalls {

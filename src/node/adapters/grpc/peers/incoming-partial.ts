@@ -6,6 +6,7 @@
  */
 
 import { crc32 } from "node:zlib";
+import { succeeds } from "../../../../base/or-else.js";
 import type { PartialSource, ReceivingDraft } from "../../../../ports/stored-partial.js";
 import { dataKey } from "../../../../runtime/encryption.js";
 import { paceCollector } from "../../../../runtime/pace-collector.js";
@@ -76,11 +77,7 @@ export class IncomingPartial {
       return only !== undefined && this.#chunks.length === 1 ? only : Buffer.concat(this.#chunks);
     }
     const { draft, writer } = this.#file;
-    try {
-      writer.finish(checksum);
-    } catch {
-      return "no-space";
-    }
+    if (!succeeds(() => writer.finish(checksum))) return "no-space";
     this.#file = undefined;
     return { key: draft.key, path: draft.path, bytes: this.lengthBytes };
   }

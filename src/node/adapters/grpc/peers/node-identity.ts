@@ -8,14 +8,11 @@ import {
   type WhoResponse,
 } from "../../../../generated/logmr/v1/exchange.js";
 import { callMethod } from "../../../../transport/grpc/call-method.js";
-import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import { OWN_CONNECTION } from "./dialer.js";
 
 /** Generous, because this check is for blocked ports: a busy node is slow, and SWIM detects dead nodes. */
 const WHO_TIMEOUT_MS = 10_000;
-
-/** Prevents grpc-js from reusing an open connection. */
-const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
 
 /** Returns undefined if there is no response. */
 export function identityAt(

@@ -6,6 +6,8 @@
  * Every peer has its own window, so a frozen peer delays no other.
  */
 
+import { getOrCreate } from "../../../../base/get-or-create.js";
+
 /** Enough to keep the connection busy while the next chunk is read. */
 export const WINDOW_CHUNKS = 4;
 
@@ -18,8 +20,7 @@ export class SendWindows {
 
   /** Calls `send` once the peer's window has a free slot, in FIFO order. */
   enqueue(peer: string, send: Send): void {
-    const window = this.#windows.get(peer) ?? { inFlight: 0, waiting: [] };
-    this.#windows.set(peer, window);
+    const window = getOrCreate(this.#windows, peer, () => ({ inFlight: 0, waiting: [] }));
     if (window.inFlight >= WINDOW_CHUNKS) {
       window.waiting.push(send);
       return;

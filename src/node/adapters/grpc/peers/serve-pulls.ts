@@ -1,6 +1,7 @@
 /** Serves `Exchange.Pull`. */
 
 import { type ServerDuplexStream, status } from "@grpc/grpc-js";
+import { take } from "../../../../base/take.js";
 import type { PullRequest, PullResponse, PullTask } from "../../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { ExchangeHandlers, PullProgress } from "../../../../ports/exchange.js";
@@ -74,9 +75,7 @@ class MultiplexedPulls {
 
   #withdraw(number: number): void {
     this.#waiting.delete(number);
-    const withdraw = this.#open.get(number);
-    this.#open.delete(number);
-    withdraw?.();
+    take(this.#open, number)?.();
     this.#endIfServed();
   }
 

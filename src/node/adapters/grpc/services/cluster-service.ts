@@ -29,6 +29,7 @@ import type { ClearCaches } from "./clear-cache.js";
 import type { CollectHealth } from "./collect-health.js";
 import { type Forget, forgetHandler } from "./forget.js";
 import type { Gate } from "./gate.js";
+import { invalid } from "./job-refusals.js";
 import { renewalHandler } from "./renew-certificate.js";
 import { SourcePages } from "./source-pages.js";
 import type { ServedTails } from "./tail-service.js";
@@ -93,17 +94,11 @@ export function clusterService(
       const { self, members } = node.view();
       const member = members.find(({ id }) => id === call.request.id);
       if (member === undefined) {
-        callback(
-          refusal(status.NOT_FOUND, `no member has the id ${call.request.id.slice(0, 100)}`, {
-            reason: "MEMBER_UNKNOWN",
-          }),
-        );
+        const problem = `no member has the id ${call.request.id.slice(0, 100)}`;
+        callback(refusal(status.NOT_FOUND, problem, { reason: "MEMBER_UNKNOWN" }));
       } else if (member.id === self) {
-        callback(
-          refusal(status.FAILED_PRECONDITION, "a node cannot retire itself; send the request to another node", {
-            reason: "OWN_MEMBER",
-          }),
-        );
+        const problem = "a node cannot retire itself; send the request to another node";
+        callback(refusal(status.FAILED_PRECONDITION, problem, { reason: "OWN_MEMBER" }));
       } else {
         node.retire(member.id, (copies) => callback(null, { copies }));
       }
@@ -112,8 +107,7 @@ export function clusterService(
       if (revocations === undefined) {
         callback(unsecuredNodeError());
       } else if (!isUserName(name)) {
-        const problem = `${JSON.stringify(name.slice(0, 100))} is not a valid user name`;
-        callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
+        callback(invalid(`${JSON.stringify(name.slice(0, 100))} is not a valid user name`));
       } else {
         const { acknowledgedBy, isKnownUser } = await revocations.revoke(name);
         const { self, members } = fullView(node.view());
@@ -138,8 +132,7 @@ function sourcesHandler(
     if (call.request.pageToken !== "") {
       const page = pages.next(call.request.pageToken, submitter?.name);
       if (page !== undefined) return callback(null, { ...page, unreachable: [], notes: [] });
-      const problem = "the page token is unknown or has expired; list the sources again";
-      return callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
+      return callback(invalid("the page token is unknown or has expired; list the sources again"));
     }
     const format = call.request.format || undefined;
     const isRequested = (name: string): boolean => call.request.name === "" || name === call.request.name;

@@ -2,6 +2,7 @@
 
 import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 import { restrictedNodeError } from "./admin-service.js";
+import { refusedCall } from "./job-refusals.js";
 
 /** Deleting stays possible, because an earlier release may have stored rules and dashboards on this node. */
 const CLUSTER_WIDE_CALLS: ReadonlySet<string> = new Set([
@@ -15,9 +16,4 @@ const CLUSTER_WIDE_CALLS: ReadonlySet<string> = new Set([
 ]);
 
 export const refuseClusterWideCalls: ServerInterceptor = ({ path }, call) =>
-  new ServerInterceptingCall(
-    call,
-    CLUSTER_WIDE_CALLS.has(path)
-      ? { start: (next) => next({ onReceiveMetadata: () => call.sendStatus(restrictedNodeError()) }) }
-      : {},
-  );
+  CLUSTER_WIDE_CALLS.has(path) ? refusedCall(call, restrictedNodeError()) : new ServerInterceptingCall(call);

@@ -22,11 +22,11 @@ import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../../planner/finding/source-files.js";
 import { type SourceGlob, sourceGlobsOf } from "../../../../planner/source-glob.js";
 import type { Log } from "../../../../ports/log.js";
-import { refusal } from "../../../../wire/error-details.js";
 import type { NodeAlerts } from "../../../alerts/node-alerts.js";
 import { checkUncopied, type SelectedStream, type SelectingNode, selectKept } from "../../../select-kept.js";
 import { cancelUnlessConnected, type Dialer } from "../peers/dialer.js";
 import type { ClearCaches } from "./clear-cache.js";
+import { invalid } from "./job-refusals.js";
 
 interface ForgetParts extends SelectingNode {
   readonly alerts: Pick<NodeAlerts, "list">;
@@ -51,7 +51,7 @@ export const forgetHandler =
   ({ request }, callback) => {
     run(request).then(
       (response) => callback(null, response),
-      (error: unknown) => callback(refusal(status.INVALID_ARGUMENT, messageOf(error), { reason: "INVALID_ARGUMENT" })),
+      (error: unknown) => callback(invalid(messageOf(error))),
     );
   };
 

@@ -30,7 +30,7 @@ import { type Caller, isLocalOnly, type Permit, permitFor } from "../../../secur
 import type { Trust } from "../../../security/trust.js";
 import { refuseOtherVersions } from "../peers/same-version.js";
 import { type Audit, auditing } from "./audit-calls.js";
-import { isJobId, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
+import { denied, invalid, isJobId, notFound, refusedCall, sqlRefusal, submitRefusal } from "./job-refusals.js";
 
 /** The part of a call that both interceptors and handlers can access. */
 interface Call {
@@ -92,11 +92,7 @@ export class Gate {
 
   #intercept(path: string, call: ServerInterceptingCallInterface): ServerInterceptingCall {
     const permit = this.#permitOf(call, path);
-    if ("details" in permit) {
-      return new ServerInterceptingCall(call, {
-        start: (next) => next({ onReceiveMetadata: () => call.sendStatus(permit) }),
-      });
-    }
+    if ("details" in permit) return refusedCall(call, permit);
     const untrack = this.#track(call, permit.submitter?.name);
     let jobId: string | undefined;
     let stopLookup: Cancel | undefined;
@@ -175,9 +171,7 @@ export class Gate {
   #applyMasks(path: string, request: object, { mask: enforced }: Permit): Refusal | undefined {
     const refused = enforceMasks(path, request, { enforced, trust: this.#trust });
     if (refused === undefined) return undefined;
-    return refused.code === "invalid"
-      ? refusal(status.INVALID_ARGUMENT, refused.message, { reason: "INVALID_ARGUMENT" })
-      : denied(refused.message);
+    return refused.code === "invalid" ? invalid(refused.message) : denied(refused.message);
   }
 
   #permitOf(call: Call, path: string): Permit | Refusal {
@@ -189,8 +183,6 @@ export class Gate {
 
 const unauthenticated = (problem: string): Refusal =>
   refusal(status.UNAUTHENTICATED, problem, { reason: "CERTIFICATE_ENDED" });
-
-const denied = (problem: string): Refusal => refusal(status.PERMISSION_DENIED, problem, { reason: "FORBIDDEN" });
 
 function forbidden(caller: Caller, path: string): Refusal {
   const who = caller.kind === "user" ? `${caller.name} (${caller.roles.join(", ")})` : `a ${caller.kind} caller`;

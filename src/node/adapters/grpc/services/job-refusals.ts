@@ -1,6 +1,6 @@
 /** Maps the refusals of queries and of calls about jobs to gRPC statuses. */
 
-import { status } from "@grpc/grpc-js";
+import { ServerInterceptingCall, type ServerInterceptingCallInterface, status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../../base/ids.js";
 import type { View } from "../../../../cluster/member.js";
 import { workViewOf } from "../../../../cluster/work-view.js";
@@ -50,9 +50,7 @@ export function sqlRefusal(queries: readonly string[]): Refusal | undefined {
 export function submitRefusal(refused: SubmitRefusal): Refusal {
   const reason = refused.code.toUpperCase().replaceAll("-", "_");
   if (refused.code !== "too-few-copies") {
-    const metadata = {
-      ...("queryError" in refused && queryErrorToMetadata(refused.queryError)),
-    };
+    const metadata = "queryError" in refused ? queryErrorToMetadata(refused.queryError) : {};
     return refusal(CODES[refused.code], refused.message, { reason, metadata });
   }
   const { jobId, copies } = refused;
@@ -88,3 +86,9 @@ export function notFound(id: string, silent: readonly NodeId[] = [], view?: View
   const metadata = { job_id: id, silent: silent.slice(0, MAX_LISTED).join(","), retry_ms: String(RETRY_MS) };
   return refusal(status.UNAVAILABLE, details, { reason: "JOB_UNANSWERED", metadata });
 }
+
+export const denied = (problem: string): Refusal => refusal(status.PERMISSION_DENIED, problem, { reason: "FORBIDDEN" });
+
+/** Ends a call as soon as its metadata arrives, so that its handler never runs. */
+export const refusedCall = (call: ServerInterceptingCallInterface, refused: Refusal): ServerInterceptingCall =>
+  new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata: () => call.sendStatus(refused) }) });

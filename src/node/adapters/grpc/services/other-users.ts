@@ -2,10 +2,10 @@
 
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
-import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 import { ACCEPTED_SOCKETS } from "../../../../transport/grpc/silent-connections.js";
-import { refusal } from "../../../../wire/error-details.js";
 import type { ConnectionEnds, LocalUsers } from "../../../security/local-users.js";
+import { denied, refusedCall } from "./job-refusals.js";
 
 const HEALTH_PREFIX = "/grpc.health.v1.Health/";
 const PROBLEM =
@@ -28,10 +28,7 @@ export class OtherUsers {
   readonly refuse: ServerInterceptor = ({ path }, call) => {
     if (path.startsWith(HEALTH_PREFIX) || this.#permits(call.getConnectionInfo()))
       return new ServerInterceptingCall(call);
-    const denied = refusal(status.PERMISSION_DENIED, PROBLEM, { reason: "FORBIDDEN" });
-    return new ServerInterceptingCall(call, {
-      start: (next) => next({ onReceiveMetadata: () => call.sendStatus(denied) }),
-    });
+    return refusedCall(call, denied(PROBLEM));
   };
 
   close(): void {

@@ -1,6 +1,7 @@
 /** Splits a list of files that exceeds one message. The rest stays in memory briefly, so that holders are asked only once. */
 
 import { randomUUID } from "node:crypto";
+import { take } from "../../../../base/take.js";
 import { type ListSourcesResponse, SourceFile } from "../../../../generated/logmr/v1/cluster.js";
 import { fitInMessage } from "../../../../transport/grpc/fit-in-message.js";
 
@@ -28,9 +29,7 @@ export class SourcePages {
 
   /** Returns undefined if the token has expired, was used, or belongs to another user. */
   next(token: string, user = ""): Page | undefined {
-    const key = JSON.stringify([token, user]);
-    const rest = this.#rests.get(key);
-    this.#rests.delete(key);
+    const rest = take(this.#rests, JSON.stringify([token, user]));
     return rest && this.first(rest, user);
   }
 }

@@ -31,7 +31,7 @@ import type { NodeService } from "../../../node-service.js";
 import type { Trust } from "../../../security/trust.js";
 import type { Dialer } from "../peers/dialer.js";
 import type { Gate } from "./gate.js";
-import { invalid } from "./job-refusals.js";
+import { denied, invalid } from "./job-refusals.js";
 import { hidePositions, restorePositions } from "./opaque-positions.js";
 
 export interface ServedTails {
@@ -85,7 +85,8 @@ export function tailService(node: NodeService, served: ServedTails, gate: Gate):
         const { query, source, submitter: wire, ...rest } = call.request;
         const { submitter } = submitterFromWire(wire);
         if (query === undefined) return invalid("the request has no query");
-        if (submitter !== undefined && !includesPartOf(submitter.sources, source)) return forbidden(submitter, source);
+        if (submitter !== undefined && !includesPartOf(submitter.sources, source))
+          return denied(forbiddenMessage(submitter, source));
         call.sendMetadata(new Metadata());
         const batches = served.feeds.follow({ ...rest, query, source }, submitter?.sources ?? "all", signal);
         for await (const batch of batches) await send({ batch });
@@ -218,9 +219,6 @@ function searchProblem({ search }: TailQuery): string | undefined {
     return messageOf(error);
   }
 }
-
-const forbidden = (submitter: Submitter, source: string): Refusal =>
-  refusal(status.PERMISSION_DENIED, forbiddenMessage(submitter, source), { reason: "FORBIDDEN" });
 
 /** Reads a feed from another node. Throws a {@link FeedError}. */
 async function* followAt(

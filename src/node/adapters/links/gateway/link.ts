@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ServerDuplexStream, type ServerReadableStream, status } from "@grpc/grpc-js";
 import { encodeJson } from "../../../../base/json-bytes.js";
 import { Lifetime } from "../../../../base/lifetime.js";
+import { take } from "../../../../base/take.js";
 import { Allowance } from "../../../../cluster/links/allowance.js";
 import { type GatewayMessage, LAST_CHANCE_MS, SILENCE_MS } from "../../../../cluster/links/link-messages.js";
 import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
@@ -88,8 +89,7 @@ export class Link implements GatewayLink {
 
   /** Returns false if that call has ended. */
   answer(number: number, reply: ReplyStream): boolean {
-    this.#unanswered.get(number)?.();
-    this.#unanswered.delete(number);
+    take(this.#unanswered, number)?.();
     this.#calls.get(number)?.(reply);
     return this.#calls.has(number);
   }
