@@ -84,6 +84,14 @@ describe("formats", () => {
     expect(await rowsOf(BY_TYPE, logs)).toEqual([["KeyError", 1n]]);
   });
 
+  test("a key called facility does not make JSON a syslog", async () => {
+    const logs = logsOf(50, (second) => [
+      ["app.log", JSON.stringify({ time: timeOf(second), level: "info", facility: "shop", msg: "request" })],
+      second === 30 && ["app.log", TRACES[0].trimEnd()],
+    ]);
+    expect(await rowsOf("SELECT count(*), max(_exception) FROM records()", logs)).toEqual([[51n, "KeyError"]]);
+  });
+
   test("SELECT * omits the columns, and a log's own key wins only in that log", async () => {
     const logs = logsOf(1, () => [
       ["a.log", json(timeOf(0), TRACES[0])],

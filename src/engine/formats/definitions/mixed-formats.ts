@@ -23,9 +23,13 @@ export const COMMON_COLUMNS = new RegExp(
 export const mixedFormatString = (others: readonly string[], main: string): string =>
   withPrefix({ kind: "mixed", others: others.map(parseSpec) }, main);
 
-/** Whether a format is one of the syslog formats, whose messages can be records of any other. */
-export const isSyslog = ({ fields, isGeneral }: Format): boolean =>
-  isGeneral === true && fields.some(({ name }) => name === "facility");
+/** Whether a format is one of the syslog formats, whose messages can be records of any other. JSON may have a facility too. */
+export const isSyslog = ({ fields, isGeneral, required }: Format): boolean =>
+  isGeneral === true &&
+  fields.some(({ name }) => name === "facility") &&
+  !required.some(
+    (one) => (one.kind === "json" || one.kind === "logfmt") && one.fields.some(({ field }) => field === "facility"),
+  );
 
 /** Other records are not rows of an access log, because they would count as requests. */
 export function supplyOf(main: Format): OtherFormats["supply"] {
