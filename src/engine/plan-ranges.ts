@@ -44,34 +44,63 @@ const EVERYTHING: readonly ByteRange[] = [{ start: 0, end: END }];
 /** Ranges start at a page, so that the first one includes a byte order mark. */
 const PAGE_BYTES = 4096;
 
-/** Returns sorted, disjoint ranges. Every record that passes the filter starts in one of them. */
-export function matchingRanges(filter: Expression | null, origin: FileOrigin): readonly ByteRange[] {
+/** A read of its own costs more than skipping a smaller gap saves. */
+const MIN_GAP_BYTES = 64 * 1024;
+
+/** Returns sorted, disjoint ranges. Every record of the given range that passes the filter starts in one of them. */
+export function matchingRanges(filter: Expression | null, origin: FileOrigin & ByteRange): readonly ByteRange[] {
   if (filter?.kind !== "call") return EVERYTHING;
   if (origin.bundled !== undefined) {
     const { bundled, nodeName } = origin;
     // No file has this name, so a filter that it passes selects no files by name.
-    if (matchingRanges(filter, { fileName: "", nodeName }).length > 0) return EVERYTHING;
-    const files = bundled.filter(({ fileName }) => matchingRanges(filter, { fileName, nodeName }).length > 0);
-    return union(files);
+    const mayMatch = (fileName: string): boolean =>
+      matchingRanges(filter, { fileName, nodeName, start: 0, end: END }).length > 0;
+    return mayMatch("") ? EVERYTHING : union(bundled.filter(({ fileName }) => mayMatch(fileName)));
   }
   if (filter.function !== "and" && filter.function !== "or") return rangesOfComparison(filter, origin);
   const operands = filter.arguments.map((operand) => matchingRanges(operand, origin));
   return filter.function === "and" ? operands.reduce(intersect) : union(operands.flat());
 }
 
-function rangesOfComparison(call: CallExpression, { fileName, nodeName }: FileOrigin): readonly ByteRange[] {
+function rangesOfComparison(call: CallExpression, origin: FileOrigin & ByteRange): readonly ByteRange[] {
   const [column, constant] = call.arguments;
-  if (column?.kind !== "field" || constant?.kind !== "literal" || constant.value === null) return EVERYTHING;
+  if (constant?.kind !== "literal" || constant.value === null) return EVERYTHING;
+  if (column?.kind === "call" && column.function === "mod" && call.function === "lt")
+    return periodicRanges(column, integerOf(constant), origin);
+  if (column?.kind !== "field") return EVERYTHING;
   if ((call.function === "eq" || call.function === "in") && (column.name === "_file" || column.name === "_node")) {
-    const value = column.name === "_file" ? fileName : nodeName;
+    const value = column.name === "_file" ? origin.fileName : origin.nodeName;
     const mayEqual = (other: Expression, index: number): boolean =>
       index > 0 && (other.kind !== "literal" || other.value === value);
     return call.arguments.some(mayEqual) ? EVERYTHING : [];
   }
-  if (column.name !== RECORD_OFFSET || constant.type !== "i64") return EVERYTHING;
-  const offset = Number(constant.value);
-  // A record after a partial line is read with that line.
-  const lineStart = Math.max(0, offset - MAX_PARTIAL_BYTES);
-  const start = ["eq", "ge", "gt"].includes(call.function) ? Math.floor(lineStart / PAGE_BYTES) * PAGE_BYTES : 0;
+  const offset = integerOf(constant);
+  if (column.name !== RECORD_OFFSET || offset === undefined) return EVERYTHING;
+  const start = ["eq", "ge", "gt"].includes(call.function) ? readingStartOf(offset) : 0;
   return [{ start, end: ["eq", "le", "lt"].includes(call.function) ? offset + 1 : END }];
 }
+
+/** Returns the blocks of `_offset % period < length`. The first argument is the remainder. */
+function periodicRanges(
+  { arguments: [column, divisor] }: CallExpression,
+  length: number | undefined,
+  { start, end }: ByteRange,
+): readonly ByteRange[] {
+  const period = integerOf(divisor);
+  if (column?.kind !== "field" || column.name !== RECORD_OFFSET || period === undefined || length === undefined)
+    return EVERYTHING;
+  if (length <= 0 || period - length < MIN_GAP_BYTES || end === END) return EVERYTHING;
+  const blocks: ByteRange[] = [];
+  for (let offset = start - (start % period); readingStartOf(offset) < end; offset += period)
+    blocks.push({ start: readingStartOf(offset), end: offset + length });
+  return blocks;
+}
+
+const integerOf = (expression: Expression | undefined): number | undefined =>
+  expression?.kind === "literal" && expression.type === "i64" && expression.value !== null
+    ? Number(expression.value)
+    : undefined;
+
+/** A record after a partial line is read with that line. */
+const readingStartOf = (offset: number): number =>
+  Math.floor(Math.max(0, offset - MAX_PARTIAL_BYTES) / PAGE_BYTES) * PAGE_BYTES;

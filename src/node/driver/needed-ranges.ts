@@ -1,8 +1,9 @@
 /** Narrows the ranges of a span to the parts that seeking and the filter leave. */
 
+import { adaptiveFormat } from "../../engine/front/formats.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { matchingRanges } from "../../engine/plan-ranges.js";
-import { bytesOf, intersect } from "../../job/byte-ranges.js";
+import { bytesOf, intersect, union } from "../../job/byte-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -10,21 +11,33 @@ import type { ScanRange } from "../../ports/executor.js";
 import type { Remaining } from "./remaining.js";
 import type { FileParts } from "./vertex-files.js";
 
+/** Smaller gaps between two ranges are read too, unless a range is cheap to enter. */
+const MIN_SKIPPED_BYTES = 4 * 2 ** 20;
+
+/** A range of an object or a kept log costs a request or a whole frame. Wrapped lines are joined from far before their range. */
+function isCheapToEnter({ locator, format }: ScanRange): boolean {
+  const { joins, traceJoin } = adaptiveFormat(format);
+  return locator.kind === "file" && (joins ?? traceJoin) === undefined;
+}
+
 /**
  * Returns undefined if the job must account for every line. The filter narrows only a scan of `records()`, because the
  * others count the unparsed lines of all files. It does not narrow a shared scan, whose plans have different filters.
  */
 export function neededRanges(manifest: Manifest, map: MapPlan, all: readonly ScanRange[]): Remaining | undefined {
   if (manifest.request.seek === undefined && map.withUnparsed !== true) return undefined;
+  const filter = map.withUnparsed === true && map.also === undefined ? map.filter : null;
   const ranges = all.flatMap((range): readonly ScanRange[] => {
     const file = manifest.files[range.fileIndex];
     const start = Math.max(range.start, file === undefined ? 0 : seekOffsetOf(manifest, file));
-    const matching = matchingRanges(map.withUnparsed === true && map.also === undefined ? map.filter : null, range);
-    // A stream can only be read as a whole.
+    // A stream can only be read as a whole, and its offsets are those of its decoded text.
     if (range.encoding !== undefined || range.locator.kind === "stdin") {
-      return start < range.end && matching.length > 0 ? [range] : [];
+      const mayMatch = matchingRanges(filter, { ...range, start: 0, end: Number.POSITIVE_INFINITY }).length > 0;
+      return start < range.end && mayMatch ? [range] : [];
     }
-    return intersect(matching, [{ start, end: range.end }]).map((part) => ({ ...range, ...part }));
+    const parts = intersect(matchingRanges(filter, range), [{ start, end: range.end }]);
+    const joined = parts.length < 2 || isCheapToEnter(range) ? parts : union(parts, MIN_SKIPPED_BYTES);
+    return joined.map((part) => ({ ...range, ...part }));
   });
   return { ranges, passedOver: { counters: NO_COUNTERS, coverageBytes: bytesOf(all) - bytesOf(ranges) } };
 }

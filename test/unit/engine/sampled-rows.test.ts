@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { RECORD_OFFSET } from "../../../src/engine/formats/canonical/canonical-fields.js";
@@ -58,4 +59,28 @@ test.each(Object.entries(FORMATS))("A sample of %s has the same rows as any othe
   const sampled = await resultsWith("_offset % 31");
   expect(sampled[0]?.length).toBeGreaterThan(1000);
   expect(sampled).toEqual(await resultsWith("_offset - _offset // 31 * 31"));
+});
+
+test.each(Object.entries(FORMATS))("Periodic blocks of %s have the rows of a whole scan", async (name, linesAt) => {
+  const path = join(directory, `${name}-blocks.log`);
+  const text = Array.from({ length: 60_000 }, (_, at) => `${linesAt(at).join("\n")}\n`).join("");
+  writeFileSync(path, text);
+  writeFileSync(`${path}.gz`, gzipSync(text));
+  const query = async (where: string, file = path) => {
+    const sql = `SELECT _offset, _time, _raw, _exception_signature FROM records() WHERE ${where} ORDER BY 1`;
+    return (await runLocalQuery({ sql, files: [file], threads: 1 })).table;
+  };
+  const all = await query("true");
+  for (const [period, length] of [
+    [100_003, 9000],
+    [70_000, 1],
+    [262_144, 16_384],
+  ]) {
+    const expected = all.rows.filter(([offset]) => Number(offset) % period < length);
+    const blocks = await query(`_offset % ${period} < ${length}`);
+    expect(blocks.rows).toEqual(expected);
+    expect((await query(`_offset % ${period} < ${length}`, `${path}.gz`)).rows).toEqual(expected);
+    // Lines that may have to be joined are read whole.
+    expect(blocks.counters.bytes < text.length / 4).toBe(name === "json" || name === "text");
+  }
 });
