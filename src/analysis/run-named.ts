@@ -2,6 +2,8 @@
 
 import { assert } from "../base/assert.js";
 import { definedOnly } from "../base/defined-only.js";
+import { getOrCreate } from "../base/get-or-create.js";
+import { groupsOf } from "../base/group-by.js";
 import { sqlString } from "../base/sql-text.js";
 import { HOUR_MS } from "../base/time-units.js";
 import type { AnalysisRequest, QueryAnswer, RunQuery } from "./run-query.js";
@@ -80,44 +82,53 @@ export type Ask = <Given extends Queries>(queries: Given, window?: ScanScope) =>
 /** Queries get a scan of their own if the others need hours and this many times their period, so that their fields are not parsed for the rest. */
 const NARROW_FACTOR = 8;
 
-interface Call {
-  readonly index: number;
-  readonly queries: Queries;
+/** A job has at most this many queries. */
+const MAX_QUERIES = 100;
+
+interface Request {
+  readonly sql: string;
   readonly window: ScanScope | undefined;
 }
 
-/** Returns a function whose calls in one turn of the event loop share a scan or two. Each call rejects with the error of a scan. */
+/**
+ * Returns a function whose calls in one turn of the event loop share a scan or two. It remembers the results, so a query that is
+ * repeated for the same window costs nothing. Each call rejects with the error of a scan.
+ */
 export function sharedScans(run: RunQuery): Ask {
-  const waiting: Call[] = [];
-  let answers: Promise<Readonly<Record<number, unknown>>>;
-  async function scanAll(): typeof answers {
-    const calls = waiting.splice(0);
-    const lengthOf = ({ queries, window }: Call): number =>
-      listQueries(queries).length === 0 || window === undefined ? 0 : window.untilMs - window.fromMs;
-    const longestMs = Math.max(...calls.map(lengthOf));
-    const isNarrow = (call: Call): boolean =>
-      lengthOf(call) > 0 && longestMs > Math.max(2 * HOUR_MS, NARROW_FACTOR * lengthOf(call));
-    return {
-      ...(await scan(
-        run,
-        calls.filter((call) => !isNarrow(call)),
-      )),
-      ...(await scan(run, calls.filter(isNarrow))),
-    };
-  }
+  const known = new Map<string, Promise<QueryAnswer | undefined>>();
+  const waiting: Request[] = [];
+  let next: Promise<ReadonlyMap<Request, QueryAnswer>>;
+  const answerOf = (request: Request): Promise<QueryAnswer | undefined> =>
+    getOrCreate(known, JSON.stringify(request), () => {
+      if (waiting.length === 0)
+        next = new Promise((resolve) => setImmediate(resolve)).then(() => scanAll(run, waiting.splice(0)));
+      waiting.push(request);
+      return next.then((answers) => answers.get(request));
+    });
   return async (queries, window) => {
-    const index = waiting.length;
-    waiting.push({ index, queries, window });
-    if (index === 0) answers = new Promise((resolve) => setImmediate(resolve)).then(scanAll);
-    return (await answers)[index] as Answers<typeof queries>;
+    const all = listQueries(queries);
+    const answers = await Promise.all(all.map((sql) => answerOf({ sql, window })));
+    return mapQueries(queries, (sql) => answers[all.indexOf(sql)]) as Answers<typeof queries>;
   };
 }
 
-function scan(run: RunQuery, calls: readonly Call[]): Promise<Readonly<Record<number, unknown>>> {
-  const windows = calls.flatMap(({ queries, window }) => (listQueries(queries).length > 0 ? [window] : []));
-  const limits = windows.every((window) => window !== undefined) && limitsOf(scopeOfAll(windows));
-  const named = Object.fromEntries(calls.map(({ index, queries }) => [index, queries]));
-  return runNamed((request) => run({ ...request, ...limits }), named);
+async function scanAll(run: RunQuery, requests: readonly Request[]): Promise<ReadonlyMap<Request, QueryAnswer>> {
+  const lengthOf = ({ window }: Request): number => (window === undefined ? 0 : window.untilMs - window.fromMs);
+  const longestMs = Math.max(...requests.map(lengthOf));
+  const isNarrow = (request: Request): boolean =>
+    lengthOf(request) > 0 && longestMs > Math.max(2 * HOUR_MS, NARROW_FACTOR * lengthOf(request));
+  const answers = new Map<Request, QueryAnswer>();
+  for (const alike of groupsOf(requests, isNarrow)) {
+    for (let start = 0; start < alike.length; start += MAX_QUERIES) {
+      const part = alike.slice(start, start + MAX_QUERIES);
+      const windows = part.map(({ window }) => window);
+      const limits = windows.every((window) => window !== undefined) && limitsOf(scopeOfAll(windows));
+      const named = new Map(part.map((request) => [request, request.sql]));
+      for (const [request, answer] of await runNamed((query) => run({ ...query, ...limits }), named))
+        answers.set(request, answer);
+    }
+  }
+  return answers;
 }
 
 /** Returns the SQL of all queries, in order. */

@@ -1,5 +1,6 @@
 /** Runs an analysis on local files or a cluster's sources, and collects what its queries report about the input. */
 
+import { withoutLostColumns } from "../analysis/lost-columns.js";
 import type { RunQuery } from "../analysis/run-query.js";
 import { withPredicate } from "../analysis/search/with-predicate.js";
 import { definedOnly } from "../base/defined-only.js";
@@ -7,7 +8,6 @@ import { checkSearch, type Search } from "../engine/front/search.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import { seekTo } from "../job/request.js";
 import { COMPLETE, combinedStatus } from "./combined-status.js";
-import { withoutLostColumns } from "./lost-columns.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
 import { withReachableLogs } from "./search/search-logs.js";
 

@@ -2,29 +2,26 @@
 
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { type Chain, NO_CHAIN, type Outbreak } from "../chain/chain-model.js";
-import { errorChain } from "../chain/error-chain.js";
+import { errorChain, readScene } from "../chain/error-chain.js";
 import { durationChain } from "../chain/quiet-origins.js";
 import { slowChain } from "../chain/slow-chain.js";
-import { hasSpans, type Reader, spanColumnsOf } from "../chain/spans.js";
+import { hasSpans, type Reader } from "../chain/spans.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
-import { Services } from "../failures/services.js";
-import { sharedScans } from "../run-named.js";
-import { machineOf, valueSql } from "../series/dimensions.js";
-import { serviceFieldOf } from "../series/fields.js";
+import { valueSql } from "../series/dimensions.js";
 import { isIdentity } from "../series/identity.js";
-import { type Candidates, type Logs, SAMPLE_SIZE, sampleValues, unionOf } from "../series/sample-values.js";
+import type { Candidates } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
-import type { Baseline, Finding, FirstRecord, PatternFinding, Story } from "../series/why-model.js";
-import type { AlikeDimension } from "./alike-values.js";
+import type { Baseline, Finding, FirstRecord, PatternFinding, Story, TimeWindow } from "../series/why-model.js";
 import { withoutBystanders } from "./bystanders.js";
 import { withoutCoincidence } from "./coincident-flood.js";
-import { type Counting, crossTables, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
-import { firstRecordsOf, firstRecordsSql, type JustBefore, type Onset } from "./just-before.js";
+import { comparedPeriod, crossTables, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
+import { firstRecordsOf, firstRecordsSql } from "./just-before.js";
 import { countOf, distinctShare, storyOf, writerCountsOf, writersSql } from "./origin.js";
 import { matchPatternsSql, risenPatterns } from "./patterns.js";
 import { isOfWriter, type RankedValue, rankValues } from "./rank-values.js";
+import { sampleWindows } from "./sample-windows.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
 /** The values that at least this share of the matches have are leading. */
@@ -32,13 +29,12 @@ const LEADING_SHARE = 0.5;
 /** An onset cannot precede a new value that this share of the matches have. It is moved by at most the given time. */
 const CAUSAL_SHARE = 0.9;
 const MAX_ONSET_SHIFT_MS = 10 * MINUTE_MS;
-/** A job has at most this many additional queries. */
-const MAX_QUERIES = 100;
-const QUERIES_PER_TARGET = 7;
 
 export interface Target extends Selection {
   /** An estimate of the number of matches in the window. */
   readonly matches: number;
+  /** The same for all records. */
+  readonly records: number;
   /** Set if the window is a rise. It is the window's start, or the first match. */
   readonly onsetMs?: number | undefined;
   /** The start of the logs. A value that occurs between then and the baseline period is not new. */
@@ -48,7 +44,7 @@ export interface Target extends Selection {
   /** The only values of `_file` that can have matches. The default is all files. */
   readonly files?: readonly string[] | undefined;
   /** Those of the candidates that cannot be findings. */
-  readonly alike?: readonly AlikeDimension[] | undefined;
+  readonly alike?: readonly Candidates[] | undefined;
   /** Values by which the matches were narrowed, so that all earlier matches have them too. */
   readonly narrowedTo?: readonly string[] | undefined;
   readonly baseline?: Baseline | undefined;
@@ -57,10 +53,8 @@ export interface Target extends Selection {
   readonly healthy?: HealthyLogs | undefined;
 }
 
-/** The moment at which a machine fell silent. */
-type Moment = Pick<Onset, "timeMs" | "baselineMs" | "node">;
-
 export interface WindowComparison extends Story {
+  readonly window: TimeWindow;
   readonly onsetMs: number;
   readonly matches: number;
   readonly findings: readonly Finding[];
@@ -77,59 +71,38 @@ export interface WindowComparison extends Story {
   readonly distinct: readonly [before: number, now: number];
 }
 
-interface Comparisons {
-  /** One for each target. */
-  readonly windows: readonly WindowComparison[];
-  /** What was first logged just before each moment. */
-  readonly moments: readonly JustBefore[];
+/** Returns the candidates whose values are counted. */
+const countedOf = ({ candidates = [], alike }: Target): readonly Candidates[] =>
+  candidates.filter((one) => !isIdentity(one.dimension) && !alike?.includes(one));
+
+/** The first round of queries. Later rounds, for bystanders, traces and old values, are rare or read only short periods. */
+function readCounts({ ask, files, services }: Reader, target: Target) {
+  const queries = {
+    firstRecords: firstRecordsSql(files, target.window.fromMs),
+    writers: writersSql(target, services),
+    patterns: matchPatternsSql(target),
+  };
+  const tables = crossTables(ask, countedOf(target), target, target.alike !== undefined);
+  return Promise.all([ask(queries, comparedPeriod(target)), tables]);
 }
 
-/** Scans up to four times, however many targets there are: to sample, to count, for bystanders and traces, and for old values. */
-export async function compareWindows(
-  logs: Logs,
-  targets: readonly Target[],
-  moments: readonly Moment[] = [],
-): Promise<Comparisons> {
-  if (targets.length + moments.length === 0) return { windows: [], moments: [] };
-  const services = new Services(logs.files, serviceFieldOf(logs.columns.map(({ name }) => name)));
-  const reader = {
-    ask: sharedScans(logs.run),
-    run: logs.run,
-    services,
-    spans: spanColumnsOf(logs.columns),
-    columns: logs.columns,
-  };
-  const unsampled = targets.filter(({ candidates }) => candidates === undefined);
-  const strata = unsampled.map((target) => ({ ...target, records: target.matches, size: SAMPLE_SIZE }));
-  const samples = await sampleValues(logs, strata);
-  const sampleOf = (target: Target): readonly Candidates[] =>
-    (target.candidates ?? samples[unsampled.indexOf(target)] ?? []).filter(
-      ({ dimension }) => !isIdentity(dimension) && !target.alike?.some((one) => one.dimension.sql === dimension.sql),
-    );
-  const onsetsMs = [...targets.map(({ window }) => window.fromMs), ...moments.map(({ timeMs }) => timeMs)];
-  const firstRecords = firstRecordsSql(machineOf(logs.files)?.sql ?? "NULL", onsetsMs);
-  const counting = {
-    candidates: unionOf(targets.map(sampleOf)).slice(0, MAX_QUERIES - QUERIES_PER_TARGET * targets.length),
-    selections: targets,
-    areCorrelated: targets.every(({ alike }) => alike !== undefined),
-  };
-  const explained = targets.map(async (target) => {
-    const queries = { firstRecords, writers: writersSql(target, services), patterns: matchPatternsSql(target) };
-    const parts = [countValues(reader, target, counting, sampleOf(target), queries), chainOf(reader, target)] as const;
-    const [counted, chain] = await Promise.all(parts);
+/** Adds the first round of {@link compareWindows} to the next scan, which remembers the results. The target must have its sample. */
+export async function prefetchWindow(reader: Reader, target: Target): Promise<void> {
+  const { outbreak, condition, baselineMs } = target;
+  await Promise.all([readCounts(reader, target), outbreak && readScene(reader, outbreak, condition, baselineMs)]);
+}
+
+/** Returns a comparison for each target. They share their scans. */
+export async function compareWindows(reader: Reader, given: readonly Target[]): Promise<readonly WindowComparison[]> {
+  const { targets } = await sampleWindows(reader, given);
+  const explained = targets.map(async (target, index) => {
+    const [counted, chain] = await Promise.all([countValues(reader, target), chainOf(reader, target)]);
     // Only the values of the matches show whether a flood is a coincidence.
-    const needsSample = chain.flood !== undefined && target.candidates?.length === 0;
-    const sampled = needsSample
-      ? await compareWindows(logs, [{ ...target, candidates: undefined, alike: undefined }])
-      : undefined;
-    return sampled?.windows[0] ?? (await comparisonOf(reader, target, counted, chain));
+    const needsSample = chain.flood !== undefined && given[index]?.candidates?.length === 0;
+    const [sampled] = needsSample ? await compareWindows(reader, [{ ...target, candidates: undefined }]) : [];
+    return sampled ?? (await comparisonOf(reader, target, counted, chain));
   });
-  const preceding = moments.map(async (moment) => {
-    const lookBack = { fromMs: moment.baselineMs, untilMs: moment.timeMs + MINUTE_MS };
-    return firstRecordsOf((await reader.ask(firstRecords, lookBack)).table, moment);
-  });
-  const [windows, justBefore] = await Promise.all([Promise.all(explained), Promise.all(preceding)]);
-  return { windows, moments: justBefore };
+  return await Promise.all(explained);
 }
 
 async function chainOf(reader: Reader, { outbreak, window, condition, baselineMs }: Target): Promise<Chain> {
@@ -138,27 +111,16 @@ async function chainOf(reader: Reader, { outbreak, window, condition, baselineMs
   return await (hasSpans(reader.spans) ? slowChain(reader, window, condition) : durationChain(reader, outbreak));
 }
 
-type Queries = Record<"firstRecords" | "writers" | "patterns", string>;
 type Counted = Awaited<ReturnType<typeof countValues>>;
 
-/** All targets share the queries of `counting`. `sample` has the candidates of this one. */
-async function countValues(
-  reader: Reader,
-  target: Target,
-  counting: Counting,
-  sample: readonly Candidates[],
-  sql: Queries,
-) {
+async function countValues(reader: Reader, target: Target) {
   const { window, baseline, narrowedTo = [] } = target;
-  const [answers, tables] = await Promise.all([
-    reader.ask(sql, { ...window, fromMs: target.baselineMs }),
-    crossTables(reader.ask, counting, target),
-  ]);
+  const [answers, tables] = await readCounts(reader, target);
   const writers = writerCountsOf(answers.writers.table.rows, reader.services);
   const earliest = (some: typeof writers) => some.reduce((ms, one) => Math.min(ms, one.firstMs), window.untilMs);
   const [firstMs, matches] = [earliest(writers), countOf(writers, (one) => one.isMatch && one.isInWindow)];
   const firstMatchMs = earliest(writers.filter((one) => one.isMatch && one.isInWindow));
-  const counts = sample.flatMap((candidates) => valueCountsOf(candidates, tables));
+  const counts = countedOf(target).flatMap((candidates) => valueCountsOf(candidates, tables));
   const enriched = rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo });
   const ranked = (await withoutBystanders(reader.ask, target, enriched, tables)).filter((one) => !isOfWriter(one));
   return {
@@ -202,6 +164,7 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, fo
   const notDifferent = counted.notDifferent.filter((field) => field !== story.findings[0]?.field);
   const { restarted, unrelated, isTraced = false } = chain;
   return {
+    window: target.window,
     onsetMs,
     matches,
     ...story,
@@ -243,10 +206,7 @@ function fieldsWithout(
   const compared = counts.filter(({ dimension, withField, others }) => {
     return dimension.field !== "text" && sum(others) < sum(withField.others);
   });
-  const all = [
-    ...compared,
-    ...alike.filter(({ isCompared, dimension }) => isCompared && !isIdentity(dimension) && dimension.field !== "text"),
-  ];
+  const all = [...compared, ...alike.filter(({ dimension }) => !isIdentity(dimension))];
   const position = (one: (typeof all)[number]): number =>
     candidates.findIndex(({ dimension }) => dimension.sql === one.dimension.sql);
   const fields = all

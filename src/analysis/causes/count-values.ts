@@ -1,5 +1,5 @@
 /**
- * Counts candidate values exactly, in several windows and in the baseline period of each. One query groups by several dimensions,
+ * Counts candidate values exactly, in a window and in its baseline period. One query groups by several dimensions,
  * which costs less than a query for each, and also shows how their values occur together.
  */
 
@@ -9,12 +9,13 @@ import type { Value } from "../../job/result.js";
 import type { Ask } from "../run-named.js";
 import type { FieldValue } from "../series/dimensions.js";
 import type { Candidates } from "../series/sample-values.js";
+import { windowSql } from "../series/time-windows.js";
 import type { TimeWindow } from "../series/why-model.js";
 
 /** The combinations of values that a query can have, unless its dimensions are correlated. */
 const MAX_COMBINATIONS = 2000;
 /** Correlated dimensions share one query, up to these limits. */
-const MAX_CORRELATED = { dimensions: 16, groups: 20_000 };
+const MAX_CORRELATED = { dimensions: 24, groups: 20_000 };
 
 /** The matches in a window. */
 export interface Selection {
@@ -23,6 +24,9 @@ export interface Selection {
   /** The start of the baseline period, which ends with the start of the window. */
   readonly baselineMs: number;
 }
+
+/** Returns the baseline period and the window together. */
+export const comparedPeriod = ({ window, baselineMs }: Selection): TimeWindow => ({ ...window, fromMs: baselineMs });
 
 /** Each pair counts the baseline period and the window. */
 export interface Counts {
@@ -55,35 +59,33 @@ export interface CrossTable {
   readonly combinations: readonly Combination[];
 }
 
-/** What one scan counts for all selections. */
-export interface Counting {
-  readonly candidates: readonly Candidates[];
-  readonly selections: readonly Selection[];
-  /** Whether the dimensions that are independent of the matches have been removed, so that few combinations occur. */
-  readonly areCorrelated: boolean;
-}
-
-/** Returns the counts for one of the selections. Scans once, or twice if the dimensions turn out not to be correlated. */
-export async function crossTables(ask: Ask, counting: Counting, selection: Selection): Promise<readonly CrossTable[]> {
-  const { candidates, selections, areCorrelated } = counting;
-  const { window, baselineMs } = selection;
+/**
+ * Scans once, or twice if the dimensions turn out not to be correlated. `areCorrelated` says that those which are independent of
+ * the matches have been removed, so that few combinations occur.
+ */
+export async function crossTables(
+  ask: Ask,
+  candidates: readonly Candidates[],
+  selection: Selection,
+  areCorrelated: boolean,
+): Promise<readonly CrossTable[]> {
   const bounded = partitioned(candidates);
   const isJoint = areCorrelated && bounded.length > 1 && candidates.length <= MAX_CORRELATED.dimensions;
   const parts = isJoint ? [candidates] : bounded;
   const limit = isJoint ? ` LIMIT ${MAX_CORRELATED.groups + 1}` : "";
-  const queries = new Map(parts.map((part) => [part, countingSql(part, selections) + limit]));
-  const answers = [...(await ask(queries, { ...window, fromMs: baselineMs }))];
+  const queries = new Map(parts.map((part) => [part, countingSql(part, selection) + limit]));
+  const answers = [...(await ask(queries, comparedPeriod(selection)))];
   if (isJoint && answers.some(([, { table }]) => table.rows.length > MAX_CORRELATED.groups))
-    return await crossTables(ask, { ...counting, areCorrelated: false }, selection);
-  const position = selections.indexOf(selection);
+    return await crossTables(ask, candidates, selection, false);
   return answers.map(([part, { table }]) => ({
     dimensions: part.map(({ dimension }) => dimension.sql),
-    combinations: table.rows.flatMap(([count, first, ...keys]) => {
-      const [firstMs, isMatch] = [msOf(first), keys[part.length + position] === true];
-      if (firstMs < baselineMs || firstMs >= window.untilMs) return [];
-      const values = keys.slice(0, part.length);
-      return { count: Number(count), firstMs, isInWindow: firstMs >= window.fromMs, isMatch, values };
-    }),
+    combinations: table.rows.map(([count, first, isInWindow, isMatch, ...values]) => ({
+      count: Number(count),
+      firstMs: msOf(first),
+      isInWindow: isInWindow === true,
+      isMatch: isMatch === true,
+      values,
+    })),
   }));
 }
 
@@ -104,19 +106,13 @@ function partitioned(candidates: readonly Candidates[]): readonly (readonly Cand
   return parts;
 }
 
-/** Groups by the periods between the edges of all selections. A group's first time then tells which ones contain it. */
-function countingSql(part: readonly Candidates[], selections: readonly Selection[]): string {
-  const edges = selections.flatMap(({ baselineMs, window }) => [baselineMs, window.fromMs, window.untilMs]);
-  const periods = [...new Set(edges)]
-    .sort((left, right) => left - right)
-    .map((edgeMs, index) => `WHEN _time < ${sqlTime(edgeMs)} THEN ${index}`);
+function countingSql(part: readonly Candidates[], selection: Selection): string {
   const keys = part.map(
     ({ dimension: { sql }, values }) =>
       `CASE WHEN ${sql} IN (${values.map(sqlString).join(", ")}) THEN ${sql} WHEN ${sql} IS NOT NULL THEN '' END`,
   );
-  const tests = selections.map(({ condition }) => `(${condition}) IS TRUE`);
-  return `SELECT count(*), min(_time), ${[...keys, ...tests].join(", ")}, CASE ${periods.join(" ")} END
-    FROM records() GROUP BY ALL`;
+  return `SELECT count(*), min(_time), _time >= ${sqlTime(selection.window.fromMs)}, (${selection.condition}) IS TRUE, ${keys.join(", ")}
+    FROM records() WHERE ${windowSql(comparedPeriod(selection))} GROUP BY ALL`;
 }
 
 /** Returns nothing if the dimension was not counted. */

@@ -9,6 +9,7 @@ import { isErrorLevel } from "../error-conditions.js";
 import { isRequestPattern } from "../failures/error-kinds.js";
 import { DETAIL, MAX_MESSAGE_LENGTH } from "../failures/fold-lines.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
+import { type LogFile, machineOf } from "../series/dimensions.js";
 import { isoOf, textOf } from "../series/timeline.js";
 import type { FirstRecord } from "../series/why-model.js";
 
@@ -33,18 +34,14 @@ const MIN_CHANGE_POINTS = 1;
 /** Messages that trail the best by more points are not listed. */
 const MAX_DEFICIT = 6;
 
-/** Returns a query for the first records of the patterns that appeared around any of the times. */
-export function firstRecordsSql(machine: string, timesMs: readonly number[]): string {
-  const isNear = (time: string): string =>
-    timesMs
-      .map((ms) => `${time} BETWEEN ${sqlTime(ms - JUST_BEFORE_MS)} AND ${sqlTime(ms + JUST_BEFORE_MS)}`)
-      .join(" OR ");
+/** Returns a query for the first records of the patterns that appeared around a time. */
+export function firstRecordsSql(files: readonly LogFile[], timeMs: number): string {
+  const near = `BETWEEN ${sqlTime(timeMs - JUST_BEFORE_MS)} AND ${sqlTime(timeMs + JUST_BEFORE_MS)}`;
   const firsts = ["_level", "_message", "_file", "_offset"].map(
-    (column) => `min_by(${column}, _time) FILTER (WHERE ${isNear("_time")})`,
+    (column) => `min_by(${column}, _time) FILTER (WHERE _time ${near})`,
   );
-  const distances = timesMs.map((ms) => `abs(epoch_ms(min(_time)) - ${ms})`);
-  return `SELECT ${machine}, _pattern, min(_time), ${firsts.join(", ")} FROM records() GROUP BY 1, 2
-    HAVING ${isNear("min(_time)")} ORDER BY least(${distances.join(", ")}, ${JUST_BEFORE_MS}) LIMIT ${MAX_ROWS}`;
+  return `SELECT ${machineOf(files)?.sql ?? "NULL"}, _pattern, min(_time), ${firsts.join(", ")} FROM records() GROUP BY 1, 2
+    HAVING min(_time) ${near} ORDER BY abs(epoch_ms(min(_time)) - ${timeMs}) LIMIT ${MAX_ROWS}`;
 }
 
 export interface Onset {

@@ -6,11 +6,11 @@ import { msOf } from "../../base/time-units.js";
 import { maskMessage } from "../../engine/front/formats.js";
 import { fieldTerm, visibleTerm } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
-import { isUnanswered, mayReportOutageSql } from "../calls/failed-calls.js";
+import { failedCallIn, isUnanswered, mayReportOutageSql } from "../calls/failed-calls.js";
 import { lifeEventsOf, lifeEventsSql, undatedStarts } from "../calls/lifecycle.js";
 import { Topology } from "../calls/topology.js";
 import type { UndatedLine } from "../calls/undated-lines.js";
-import { kindKey } from "../failures/error-kinds.js";
+import { isRequestPattern, kindKey } from "../failures/error-kinds.js";
 import { DETAIL, foldLines, MAX_MESSAGE_LENGTH } from "../failures/fold-lines.js";
 import type { Services } from "../failures/services.js";
 import type { Answers } from "../run-named.js";
@@ -51,25 +51,35 @@ const MAX_FAILURES_PER_TRACE = 200;
 const TRACE_ID =
   /\b(?:traceparent\W{1,3}00-([\da-f]{32})|(?:trace(?:[._-]?id)?|(?:request|req|correlation)[._-]?id)["']?[=:] ?["']?([\w-]{6,64}))/i;
 
+/** The period whose single records are read. */
+const sampledWindow = ({ calmSinceMs, fromMs, sampledUntilMs }: Outbreak): TimeWindow => ({
+  fromMs: Math.max(calmSinceMs, fromMs - LEAD_MS),
+  untilMs: sampledUntilMs,
+});
+
+/** The first round of {@link errorChain}. The messages of the new errors predict whether it will need the activity, too. */
+export async function readScene(reader: Reader, outbreak: Outbreak, scope: string, sinceMs: number) {
+  const { life, ...queries } = sceneQueries(reader, outbreak, scope, sinceMs);
+  const symptoms = outbreak.kinds
+    .filter(({ firstMs }) => firstMs >= outbreak.fromMs - LEAD_MS && firstMs < outbreak.untilMs)
+    .map(({ message, pattern }) => ({ message, call: failedCallIn(message), isRequest: isRequestPattern(pattern) }));
+  const [recent, lifeAnswer] = await Promise.all([
+    reader.ask(queries, talliedWindow(outbreak)),
+    reader.ask(life, { fromMs: sinceMs, untilMs: outbreak.untilMs + LEAD_MS }),
+    needsActivity(symptoms) && readActivity(reader, outbreak),
+  ]);
+  return { ...recent, life: lifeAnswer };
+}
+
 /** `scope` selects the errors of the incident, and `sinceMs` is how far back the starts of servers are sought. */
 export async function errorChain(reader: Reader, outbreak: Outbreak, scope: string, sinceMs: number): Promise<Chain> {
   const { services, spans: columns } = reader;
-  const sampled = {
-    fromMs: Math.max(outbreak.calmSinceMs, outbreak.fromMs - LEAD_MS),
-    untilMs: outbreak.sampledUntilMs,
-  };
-  const { life, ...queries } = sceneQueries(reader, outbreak, scope, sinceMs, sampled);
-  const [recent, lifeAnswer, undated] = await Promise.all([
-    reader.ask(queries, talliedWindow(outbreak)),
-    reader.ask(life, { fromMs: sinceMs, untilMs: outbreak.untilMs + LEAD_MS }),
-    outbreak.undatedLines(),
-  ]);
-  const answers = { ...recent, life: lifeAnswer };
+  const [answers, undated] = await Promise.all([readScene(reader, outbreak, scope, sinceMs), outbreak.undatedLines()]);
   const { scene, events, unrelated } = sceneOf(answers, outbreak, services, undated);
   // These queries share the scan for bystanders.
   const [spans, activity] = await Promise.all([
-    sharedSpans(reader, events, sampled),
-    needsActivity(scene) ? readActivity(reader, outbreak) : undefined,
+    sharedSpans(reader, events, sampledWindow(outbreak)),
+    needsActivity(scene.failures) ? readActivity(reader, outbreak) : undefined,
   ]);
   const clues = { failures: events, spans, skewMs: outbreak.skewMs, services };
   const {
@@ -124,13 +134,8 @@ const doubtAbout = ({ call, isServer }: Suspect): string | undefined =>
 
 type SceneQueries = Readonly<Record<"errors" | "others" | "life" | "lines", string>>;
 
-function sceneQueries(
-  { services, spans }: Reader,
-  outbreak: Outbreak,
-  scope: string,
-  sinceMs: number,
-  sampled: TimeWindow,
-): SceneQueries {
+function sceneQueries({ services, spans }: Reader, outbreak: Outbreak, scope: string, sinceMs: number): SceneQueries {
+  const sampled = sampledWindow(outbreak);
   const { fromMs, untilMs, where, condition, rowCondition = condition } = outbreak;
   const isDetail = `_level IS NULL AND _message ~ ${sqlString(DETAIL.source)}`;
   const isOther = `(${rowCondition} OR _level IN ('trace', 'debug') OR contains(_pattern, '<path>')) IS NOT TRUE`;

@@ -30,11 +30,13 @@ const MIN_WAIT_MS = 400;
 /** A service explains slow requests only if it accounts for this share of their threshold. */
 const MIN_DELAY_SHARE = 0.3;
 
-export const hasWaited = ({ call, message, isRequest }: Failure): boolean =>
+type Symptom = Pick<Failure, "call" | "message" | "isRequest">;
+
+export const hasWaited = ({ call, message, isRequest }: Symptom): boolean =>
   call?.outcome === "timeout" || call?.outcome === "exhausted" || (!isRequest && WAITED.test(message));
-export const hasHitLimit = ({ call, message, isRequest }: Failure): boolean =>
+export const hasHitLimit = ({ call, message, isRequest }: Symptom): boolean =>
   call?.outcome === "overloaded" || (!isRequest && LIMITED.test(message));
-const gotNoAnswer = ({ call }: Failure): boolean =>
+const gotNoAnswer = ({ call }: Symptom): boolean =>
   call !== undefined && call.server === undefined && isUnanswered(call);
 
 /** Whether a pool or a limit was exhausted. Only a proxy notices that an application has no free worker. */
@@ -44,7 +46,7 @@ const isSaturated = (failure: Failure): boolean =>
   (failure.call?.outcome === "timeout" && failure.call.isUpstream && isProxyName(failure.service));
 
 /** Whether {@link quietOrigin} could find anything. */
-export const needsActivity = ({ failures }: Scene): boolean =>
+export const needsActivity = (failures: readonly Symptom[]): boolean =>
   failures.some((one) => hasWaited(one) || hasHitLimit(one) || gotNoAnswer(one));
 
 /** `first` is the suspect that the errors point to. */

@@ -4,11 +4,12 @@ import { sqlString } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { ResultColumn } from "../../job/result.js";
 import { isExpressible } from "../failures/error-kinds.js";
-import type { Services, Writer } from "../failures/services.js";
-import type { Ask } from "../run-named.js";
-import type { QueryAnswer, RunQuery } from "../run-query.js";
+import { Services, type Writer } from "../failures/services.js";
+import { type Ask, sharedScans } from "../run-named.js";
+import type { QueryAnswer } from "../run-query.js";
 import { textSql } from "../series/dimensions.js";
-import { durationsOf, namesWithRole, type Role } from "../series/fields.js";
+import { durationsOf, namesWithRole, type Role, serviceFieldOf } from "../series/fields.js";
+import type { Logs } from "../series/sample-values.js";
 import { windowSql } from "../series/time-windows.js";
 import { textOf } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
@@ -22,14 +23,18 @@ const MAX_ID_LENGTH = 200;
 export type SpanColumns = Readonly<Record<"trace" | "span" | "parent" | "duration" | "operation", string | undefined>>;
 
 /** Runs queries in shared scans, and identifies the service and the span of each record. */
-export interface Reader {
+export interface Reader extends Logs {
   readonly ask: Ask;
-  /** For a query that cannot share a scan. */
-  readonly run: RunQuery;
   readonly services: Services;
   readonly spans: SpanColumns;
-  readonly columns: readonly ResultColumn[];
 }
+
+export const readerOf = (logs: Logs): Reader => ({
+  ...logs,
+  ask: sharedScans(logs.run),
+  services: new Services(logs.files, serviceFieldOf(logs.columns.map(({ name }) => name))),
+  spans: spanColumnsOf(logs.columns),
+});
 
 /** A record of a trace. */
 export interface Span extends Writer, TreeSpan {
@@ -39,7 +44,7 @@ export interface Span extends Writer, TreeSpan {
 
 export type Charge = ReturnType<ReturnType<typeof spanTree<Span>>["chargeOf"]>;
 
-export function spanColumnsOf(columns: readonly ResultColumn[]): SpanColumns {
+function spanColumnsOf(columns: readonly ResultColumn[]): SpanColumns {
   const [names, durations] = [columns.map(({ name }) => name), durationsOf(columns).map(({ sql }) => sql)];
   const first = (all: readonly string[]) => (all.length > 1 ? `coalesce(${all.join(", ")})` : all[0]);
   const text = (...roles: Role[]) => first(namesWithRole(names, ...roles).map((name) => textSql(name, columns)));

@@ -24,6 +24,8 @@ export interface ErrorKind extends Writer, LogSpan {
   readonly pattern: string;
   /** The type of the root cause, if the errors have a stack trace. */
   readonly exception: string | undefined;
+  /** The start of the first message, and that of its exception. */
+  readonly message: string;
   readonly count: number;
   /** Set if the kind has only one of the messages of a signature. `pattern` then names both. */
   readonly error?: ThrownError;
@@ -80,11 +82,12 @@ export function scopeOfKind({ pattern, error }: ErrorKind, { kinds = [] }: Timel
 }
 
 function kindOfRow(row: readonly Value[], services: Services): ErrorKind {
-  const [identity, count, first, last, , thrown] = row.slice(3);
+  const [identity, count, first, last, text, thrown] = row.slice(3);
   const pattern = String(identity);
   const exception = textOf(thrown) === null ? undefined : typeOfSignature(pattern);
+  const message = [text, thrown].filter(Boolean).join(": ");
   const times = { firstMs: msOf(first), lastMs: msOf(last) };
-  return { ...services.writerOf(row), pattern, exception, count: Number(count), ...times };
+  return { ...services.writerOf(row), pattern, exception, message, count: Number(count), ...times };
 }
 
 function combined(parts: readonly ErrorKind[]): readonly ErrorKind[] {

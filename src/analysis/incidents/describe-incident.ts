@@ -14,7 +14,7 @@ import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
 import type { Timing } from "../series/timing.js";
 import type { Explanation, Incident, Series, Story, TimeWindow } from "../series/why-model.js";
 import type { DetectOptions, Outage } from "./detector.js";
-import { comparedWindow, hasAnyLevel, isOfLostCallee, type Surge } from "./surges.js";
+import { hasAnyLevel, isOfLostCallee, type Surge } from "./surges.js";
 
 const MAX_BUCKETS = 60;
 const MIN_CONVINCING = 5;
@@ -74,7 +74,7 @@ export function surgeIncident(
     surge.silentInstance,
   );
   const opening = [...originSentence(story, kind), headline, ...storySentences(story, kind, onsetMs)];
-  const explanation = comparison && explanationOf(opening, comparison, comparedWindow(rise), clock);
+  const explanation = comparison && explanationOf(opening, comparison, clock);
   const isFew = rise.matches < MIN_CONVINCING && words.healthy === undefined && !isLost;
   const search =
     thresholdMs === undefined
@@ -129,10 +129,9 @@ export function silenceIncident(outage: Outage, preceding: JustBefore | undefine
 export function explanationOf(
   opening: readonly string[],
   comparison: WindowComparison,
-  window: TimeWindow,
   clock: Clock,
 ): Omit<Explanation, "condition"> {
-  const { matches, findings, patterns, notDifferent, justBefore } = comparison;
+  const { window, matches, findings, patterns, notDifferent, justBefore } = comparison;
   const cause = causeSentence(comparison, clock);
   const isComplete = matches === 0 || (cause === null && comparison.evidence !== null);
   return {

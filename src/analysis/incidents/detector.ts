@@ -8,7 +8,6 @@ import type { Counted } from "../failures/count-failures.js";
 import type { ErrorKind } from "../failures/error-kinds.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
 import { filesSql, type ScanScope } from "../run-named.js";
-import type { Logs } from "../series/sample-values.js";
 import { bucketQuery, countsOf, type Grid, rowsByBucket } from "../series/timeline.js";
 import type { ValueSeries } from "../series/value-series.js";
 import type { TimeWindow } from "../series/why-model.js";
@@ -18,14 +17,14 @@ import type { Signal, SignalGroup } from "./signals.js";
 export interface DetectOptions {
   /** Requests that are faster than this are never slow. Infinity turns the search for slow requests off. */
   readonly minSlowMs: number;
-  /** When to spend two scans on single values and on machines that resumed. `after-rise` needs a rise of a total. */
+  /** When to count single values, and to seek machines that resumed. `after-rise` needs a rise of a total. */
   readonly examinesValues: "always" | "after-rise" | "never";
   /** If given, the timeline has only the errors that these logs lack, and all of them are an incident. */
   readonly healthy?: HealthyLogs | undefined;
 }
 
 /** What the first scans have shown. */
-export interface Survey extends Counted, Reader, Logs, DetectOptions {
+export interface Survey extends Counted, Reader, DetectOptions {
   readonly kinds: readonly ErrorKind[];
   /** Scans once if the timeline lacks them. */
   undatedLines(): Promise<readonly UndatedLine[]>;
@@ -35,6 +34,8 @@ export interface Survey extends Counted, Reader, Logs, DetectOptions {
   readonly gaps: readonly Gap[];
   /** The result of `reportsSql`, if callees are to be checked. */
   readonly outageReports: ResultTable | undefined;
+  /** The rises of all matches. */
+  readonly errorTotals: readonly Signal[];
   readonly errorRises: readonly SignalGroup[];
   readonly slowRises: readonly Signal[];
 }

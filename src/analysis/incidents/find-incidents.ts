@@ -4,25 +4,25 @@
  */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { alikeDimensions } from "../causes/alike-values.js";
-import { compareWindows, LOOK_BACK_MS, type Target, type WindowComparison } from "../causes/compare-window.js";
+import { compareWindows, prefetchWindow, type Target, type WindowComparison } from "../causes/compare-window.js";
+import { sampleWindows } from "../causes/sample-windows.js";
 import { clockOf, withDates } from "../causes/summary.js";
 import { DOMINANT, excessMatches, mostRelevant, type Rise } from "../series/find-onset.js";
-import type { Logs } from "../series/sample-values.js";
-import { countIn, overlaps } from "../series/time-windows.js";
+import { type Logs, unionOf } from "../series/sample-values.js";
+import { overlaps } from "../series/time-windows.js";
 import type { Measures, Timeline } from "../series/timeline.js";
-import { strideFor } from "../series/value-series.js";
 import type { Baseline, Finding, Incident } from "../series/why-model.js";
 import { weigh } from "./blips.js";
 import { type MatchWords, silenceIncident, slowedSentence, surgeIncident } from "./describe-incident.js";
-import { detectIncidents } from "./detect-incidents.js";
+import { detectIncidents, surveyOf } from "./detect-incidents.js";
 import type { DetectOptions, Outage, Survey } from "./detector.js";
+import { examineValues, recentStrata } from "./examine-values.js";
 import { instancesOf, silentInstance } from "./instances.js";
 import { type Explained, isSameIncident, withoutMinorRises } from "./one-headline.js";
-import { outbreakOf } from "./outbreaks.js";
 import type { SignalGroup } from "./signals.js";
 import { splitSurge } from "./split-surge.js";
-import { comparedWindow, conditionOf, filesOfSurge, hasAnyLevel, type Surge, surgesOf } from "./surges.js";
+import { conditionOf, type Surge, surgesOf } from "./surges.js";
+import { beforeOutage, foreseenTargets, preferForeseen, targetOf } from "./targets.js";
 
 /** Faster requests are slow only if a user asks about slowness. Logs round such durations too coarsely. */
 export const MIN_SLOW_MS = 8;
@@ -53,30 +53,38 @@ export interface FoundIncident {
   readonly outage?: Outage;
 }
 
-/** Ongoing incidents come first, and errors precede silence and slowness. `blips` are the rises that are not incidents. */
+/**
+ * Ongoing incidents come first, and errors precede silence and slowness. `blips` are the rises that are not incidents. If the
+ * first scan shows the incidents, one more scan explains them and counts the single values. An incident that only those values
+ * reveal or narrow takes a third.
+ */
 export async function findIncidents(logs: Logs, measures: Measures, timeline: Timeline, options: IncidentOptions) {
-  const { outages, survey, samples, ...detection } = await detectIncidents(logs, measures, timeline, options);
+  const { survey, foreseen } = await secondScan(surveyOf(logs, measures, timeline, options), options);
+  const { outages, ...detection } = await detectIncidents(survey);
   const blips: Surge[] = [];
-  const { endsAfterMs = Number.NEGATIVE_INFINITY } = options;
+  const { endsAfterMs = Number.NEGATIVE_INFINITY, baseline } = options;
   const periods = [...outages, ...[...detection.errors, ...detection.slow].flat().map(({ rise }) => rise)];
-  // No incident outlasts its signals, and explaining one takes several scans.
-  if (periods.every(({ isOngoing, untilMs }) => !isOngoing && untilMs <= endsAfterMs)) return { found: [], blips };
-  const moments = outages.map(({ fromMs, field, value }) => {
-    return { timeMs: fromMs, baselineMs: baselineOf(fromMs, timeline), node: field === "node" ? value : undefined };
-  });
-  const explain = async (kinds: readonly (readonly SignalGroup[])[]) => {
-    const surges = (await Promise.all(kinds.map((groups) => lastingSurges(groups, survey, blips)))).flat();
-    const targets = surges.map((surge) => targetOf(surge, surges, { survey, samples, baseline: options.baseline }));
-    const compared = await (options.omitsCauses ? compareWindows(logs, []) : compareWindows(logs, targets, moments));
-    const explained = surges.map((surge, index) => ({ surge, comparison: compared.windows[index] }));
-    return { explained, justBefore: compared.moments };
+  // No incident outlasts its signals.
+  if (!periods.some((period) => isListed(period, options))) return { found: [], blips };
+  const explainKind = async (groups: readonly SignalGroup[]): Promise<readonly Explained[]> => {
+    const surges = await lastingSurges(groups, survey, blips);
+    const targets = surges.map((surge) =>
+      preferForeseen(targetOf(surge, surges, survey, baseline), foreseen, timeline),
+    );
+    const comparisons = await compareWindows(survey, options.omitsCauses ? [] : targets);
+    return surges.map((surge, index) => ({ surge, comparison: comparisons[index] }));
   };
-  const first = await explain([withoutMinorRises(detection.errors, timeline), detection.slow]);
-  const merged = withoutRepeats(first.explained);
-  const joined = merged.flat().length < first.explained.length ? await explain(merged) : first;
-  const split = (await Promise.all(joined.explained.map((one) => splitSurge(one, survey)))).flat();
+  const explain = async (kinds: readonly (readonly SignalGroup[])[]) =>
+    (await Promise.all(kinds.map(explainKind))).flat();
+  const [first, justBefore] = await Promise.all([
+    explain([withoutMinorRises(detection.errors, timeline), detection.slow]),
+    Promise.all(outages.map((outage) => (options.omitsCauses ? undefined : beforeOutage(outage, survey)))),
+  ]);
+  const merged = withoutRepeats(first);
+  const joined = merged.flat().length < first.length ? await explain(merged) : first;
+  const split = (await Promise.all(joined.map((one) => splitSurge(one, survey)))).flat();
   const byKind = [false, true].map((isSlow) => split.filter(([one]) => (one.thresholdMs !== undefined) === isSlow));
-  const { explained, justBefore } = split.length > joined.explained.length ? await explain(byKind) : joined;
+  const explained = split.length > joined.length ? await explain(byKind) : joined;
   const clock = clockOf(timeline.lastMs, options.timeZone);
   const context = { ...options, timeline, clock, headlineClock: options.showsDates ? withDates(clock) : clock };
   const silences = outages.map((outage, index) => ({
@@ -117,35 +125,34 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
   return { found, blips };
 }
 
-const baselineOf = (timeMs: number, { startMs }: Timeline): number => Math.max(startMs, timeMs - LOOK_BACK_MS);
+const isListed = (
+  { isOngoing, untilMs }: Pick<Rise, "isOngoing" | "untilMs">,
+  { endsAfterMs }: IncidentOptions,
+): boolean => isOngoing || untilMs > (endsAfterMs ?? Number.NEGATIVE_INFINITY);
 
-type Detected = Pick<Awaited<ReturnType<typeof detectIncidents>>, "survey" | "samples"> & Pick<Target, "baseline">;
-
-function targetOf(surge: Surge, all: readonly Surge[], { survey, samples, baseline }: Detected): Target {
-  const [{ measures, timeline, recent, values, healthy }, window] = [survey, comparedWindow(surge.rise)];
-  const isWhole = surge.values.length + surge.excluded.length === 0;
-  // The sample of a total's rise serves an incident that has about the same matches.
-  const isLike = ({ matches }: Rise): boolean =>
-    !hasAnyLevel(surge) && Math.min(matches, surge.rise.matches) >= SAME_SHARE * Math.max(matches, surge.rise.matches);
-  const total = surge.group.find(({ value, rise }) => !value && (isWhole || isLike(rise)));
-  const candidates = survey.examinesValues === "never" ? [] : total && samples?.get(total);
-  const isCounted = isWhole && baseline === undefined;
-  const stride = strideFor(timeline, recent);
-  return {
-    condition: conditionOf(surge, measures),
-    window,
-    baselineMs: baselineOf(window.fromMs, timeline),
-    matches: countIn(surge.matches, timeline, window),
-    onsetMs: surge.onsetMs,
-    startMs: timeline.startMs,
-    baseline,
-    candidates,
-    files: filesOfSurge(surge, survey),
-    alike: candidates && isCounted ? alikeDimensions(candidates, values, { grid: recent, window, stride }) : undefined,
-    narrowedTo: surge.values.map(({ value }) => value),
-    outbreak: outbreakOf(surge, all, survey),
-    healthy,
-  };
+/** Counts the single values. The same scan runs the comparisons of the `foreseen` targets, which the totals already show. */
+async function secondScan(
+  first: Survey,
+  options: IncidentOptions,
+): Promise<{ readonly survey: Survey; readonly foreseen: readonly Target[] }> {
+  const { examinesValues, errorTotals, slowRises, timeline } = first;
+  if (examinesValues === "never" || (examinesValues === "after-rise" && errorTotals.length + slowRises.length === 0))
+    return { survey: first, foreseen: [] };
+  const hasRise = errorTotals.some(({ rise }) => isListed(rise, options));
+  const { errors, slow } = hasRise ? await detectIncidents(first) : { errors: [], slow: [] };
+  const surges = await lastingSurges(withoutMinorRises(errors, timeline), first, []);
+  const strata = recentStrata(first);
+  const { targets, more } = await sampleWindows(first, foreseenTargets(surges, first, options.baseline), strata);
+  const ofTotals = targets.filter((_, index) => surges[index]?.values.length === 0);
+  const candidates = unionOf([...ofTotals, ...more].map((one) => one.candidates ?? []));
+  const ofRequests = more.find((_, index) => strata[index]?.wanted === "rare")?.candidates ?? [];
+  const [survey] = await Promise.all([
+    examineValues(first, { candidates, ofRequests }),
+    ...targets.map((target) => prefetchWindow(first, target)),
+    // Traced requests need a scan of their own.
+    first.spans.span === undefined && lastingSurges(slow, first, []),
+  ]);
+  return { survey, foreseen: targets };
 }
 
 /** Adds the other surges to `blips`. A blip must not narrow a concurrent surge, so the rest are then outlined again. */

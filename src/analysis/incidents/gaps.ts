@@ -6,8 +6,8 @@ import type { ResultTable } from "../../job/result.js";
 import { type LogSpan, whereClause } from "../series/buckets.js";
 import type { Dimension, FieldValue } from "../series/dimensions.js";
 import { dispersionOf, fraction, RangeSums } from "../series/statistics.js";
-import { countIn } from "../series/time-windows.js";
-import { bucketSql, type Grid, indexAt, type Timeline } from "../series/timeline.js";
+import { countIn, windowSql } from "../series/time-windows.js";
+import { bucketSql, endOf, type Grid, indexAt, type Timeline } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
 
 /** With more pairs of a machine and a bucket, no gaps are reported. */
@@ -29,9 +29,9 @@ export interface Gap extends TimeWindow, FieldValue {
   readonly share: number;
 }
 
-export const activitySql = ({ sql }: Dimension, { stepMs }: Grid, where: string | undefined): string =>
-  `SELECT ${sql}, ${bucketSql(stepMs)}, count(*), min(_time), max(_time) FROM records()
-    ${whereClause(where, `${sql} IS NOT NULL`)} GROUP BY 1, 2 ORDER BY 1, 2 LIMIT ${MAX_ROWS + 1}`;
+export const activitySql = ({ sql }: Dimension, grid: Grid, where: string | undefined): string =>
+  `SELECT ${sql}, ${bucketSql(grid.stepMs)}, count(*), min(_time), max(_time) FROM records()
+    ${whereClause(where, windowSql({ fromMs: grid.startMs, untilMs: endOf(grid) }), `${sql} IS NOT NULL`)} GROUP BY 1, 2 ORDER BY 1, 2 LIMIT ${MAX_ROWS + 1}`;
 
 /** Takes the result of {@link activitySql}. */
 export function findGaps(dimension: Dimension, { rows }: ResultTable, timeline: Timeline): readonly Gap[] {

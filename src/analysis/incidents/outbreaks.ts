@@ -15,6 +15,7 @@ const MIN_ERRORS = 30;
 /** Single records are read up to the bucket that has this error. */
 const SAMPLED_ERRORS = 100;
 
+/** `all` are the surges of the same kind. */
 export function outbreakOf(
   { rise, matches, group, thresholdMs }: Surge,
   all: readonly Surge[],
@@ -28,8 +29,7 @@ export function outbreakOf(
     for (let count = 0; count < errors && index < matches.length; index++) count += matches[index] ?? 0;
     return startMs + index * stepMs;
   };
-  const isAlike = (other: Surge): boolean => (other.thresholdMs === undefined) === (thresholdMs === undefined);
-  const others = all.filter(isAlike).map((other) => other.rise);
+  const others = all.map((other) => other.rise);
   const untilMs = Math.min(
     Math.max(fromMs + SPREAD_MS, timeOf(MIN_ERRORS)),
     comparedWindow(rise).untilMs,

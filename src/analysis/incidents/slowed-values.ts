@@ -94,9 +94,11 @@ function spreadOf(durations: readonly SizeClasses[]): number {
 
 function clearestShift(series: ValueSeries, spread: number): { from: number; sigmas: number } | undefined {
   const { withField, timed, doublings } = series;
-  const minus = (key: keyof Tallies): number[] => withField[key].map((all, index) => all - (series[key][index] ?? 0));
+  const minus = (key: keyof Tallies): number[] =>
+    withField[key].map((total, index) => total - (series[key][index] ?? 0));
   const own = { count: new RangeSums(timed), total: new RangeSums(doublings) };
   const rest = { count: new RangeSums(minus("timed")), total: new RangeSums(minus("doublings")) };
+  const [failed, all] = [new RangeSums(series.matches), new RangeSums(series.records)];
   let best = { from: -1, sigmas: MIN_SIGMAS };
   for (let length = 1; length < timed.length; length = Math.ceil(length * 1.2)) {
     for (let until = timed.length; until > length; until -= Math.ceil(length / 4)) {
@@ -112,7 +114,8 @@ function clearestShift(series: ValueSeries, spread: number): { from: number; sig
       const restShift =
         rest.total.of(from, until) / rest.count.of(from, until) -
         rest.total.of(start, from) / rest.count.of(start, from);
-      if (shift - restShift >= MIN_LEAD) best = { from, sigmas };
+      // If most of its records fail, the errors describe what happened to a value.
+      if (shift - restShift >= MIN_LEAD && 2 * failed.of(from, until) < all.of(from, until)) best = { from, sigmas };
     }
   }
   return best.from < 0 ? undefined : best;

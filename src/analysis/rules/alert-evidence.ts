@@ -10,6 +10,7 @@ import type { AlertEvent, Breach } from "../../job/alert-status.js";
 import { seekTo } from "../../job/request.js";
 import { MIN_MATCHES } from "../causes/rank-values.js";
 import { type IncidentOptions, MIN_SLOW_MS } from "../incidents/find-incidents.js";
+import { withoutLostColumns } from "../lost-columns.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
 import { findRises } from "../series/find-onset.js";
 import { SIGNATURE } from "../series/identity.js";
@@ -111,15 +112,14 @@ export async function collectEvidence(
   onFound(definedOnly({ origin: originOf(incident) }));
   // The window also has the matches of older incidents. The one that just began made the rule fire.
   const hasOwnFinding = incident !== undefined && incident.scope.length > 0 && incident.findings.length > 0;
-  const explanation = hasOwnFinding
-    ? incident
-    : await explainWhy(run, {
-        condition,
-        sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
-        untilMs: window.untilMs,
-        skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(event.alert.labels)],
-        window: { fromMs: window.sinceMs, untilMs: window.untilMs },
-      });
+  const request = {
+    condition,
+    sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
+    untilMs: window.untilMs,
+    skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(event.alert.labels)],
+    window: { fromMs: window.sinceMs, untilMs: window.untilMs },
+  };
+  const explanation = hasOwnFinding ? incident : await withoutLostColumns(run, (own) => explainWhy(own, request));
   onFound(firstFinding(explanation));
 }
 
@@ -162,7 +162,9 @@ export async function incidentOfAlert(
     isComplete &&= result.status.state === "COMPLETED";
     return result;
   };
-  const listed = await listIncidents(run, range, (timeline) => optionsFor(timeline, fromMs - rule.forMs));
+  const listed = await withoutLostColumns(run, (own) =>
+    listIncidents(own, range, (timeline) => optionsFor(timeline, fromMs - rule.forMs)),
+  );
   const current = (listed?.found ?? [])
     .map(({ incident }) => incident)
     .filter(({ kind, end }) => kind !== "silent" && (end === null || Date.parse(end) > fromMs));

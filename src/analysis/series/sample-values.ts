@@ -3,19 +3,16 @@
  * Memory does not depend on how many values a field has.
  */
 
-import { groupsOf } from "../../base/group-by.js";
+import { groupBy, groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/formats.js";
 import type { ResultColumn, Value } from "../../job/result.js";
-import { filesSql, limitsOf, scopeOfAll } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
-import { whereClause } from "./buckets.js";
 import { columnDimensions, type Dimension, type FieldValue, type LogFile, textValuesOf } from "./dimensions.js";
+import { drawSamples, type Stratum } from "./draw-samples.js";
 import { IDENTITY_DIMENSIONS, isIdentity } from "./identity.js";
-import { sum } from "./statistics.js";
-import { windowSql } from "./time-windows.js";
 import { textOf } from "./timeline.js";
-import type { TimeWindow, WhyRequest } from "./why-model.js";
+import type { WhyRequest } from "./why-model.js";
 
 /** A value that 5% of the matches have is a candidate with a probability above 99.9%. */
 export const SAMPLE_SIZE = 600;
@@ -29,14 +26,6 @@ const MAX_DIMENSIONS = 60;
 const MAX_TEXT_DIMENSIONS = 10;
 /** The characters of a record in which values are looked for. The search is quadratic in the worst case. */
 const MAX_TEXT = 2000;
-/** A sample of less than this share is drawn before any field is parsed. */
-const SELECTIVE = 0.25;
-/** A pseudorandom number for each record of a file, from 0 up to `SHUFFLE_RANGE`. */
-const SHUFFLE_RANGE = 1_000_003;
-const SHUFFLED = `((_offset + 1) % ${SHUFFLE_RANGE} * 618041 % ${SHUFFLE_RANGE})`;
-
-/** Returns a condition for about one record in `stride`. Scans parse the other fields only of those that pass it. */
-export const sampledSql = (stride: number): string => `${SHUFFLED} < ${Math.ceil(SHUFFLE_RANGE / stride)}`;
 
 /** The logs of an analysis. */
 export interface Logs extends Pick<WhyRequest, "skipFields"> {
@@ -46,17 +35,9 @@ export interface Logs extends Pick<WhyRequest, "skipFields"> {
   readonly files: readonly LogFile[];
 }
 
-/** Records that get a sample of their own. */
-export interface Stratum {
-  readonly condition: string;
-  readonly window: TimeWindow;
-  /** An estimate of their number. A lower one makes the scan slower, and a higher one the sample smaller. */
-  readonly records: number;
-  readonly size: number;
-  /** Whether to return rare values too: those of columns that three records of the sample have. */
-  readonly isExhaustive?: boolean;
-  /** The only values of `_file` that can have such records. The default is all files. */
-  readonly files?: readonly string[] | undefined;
+export interface ValueStratum extends Stratum {
+  /** `rare` adds the values of columns that three records of the sample have. The default is `frequent`. */
+  readonly wanted?: "none" | "frequent" | "rare";
 }
 
 export interface Candidates {
@@ -64,68 +45,60 @@ export interface Candidates {
   readonly values: readonly string[];
 }
 
-/** Returns the frequent values of each stratum. Scans once. */
-export async function sampleValues(
-  logs: Logs,
-  strata: readonly Stratum[],
-): Promise<readonly (readonly Candidates[])[]> {
-  if (strata.length === 0) return [];
+export interface Sample {
+  readonly candidates: readonly Candidates[];
+  /** The values in the columns of its records, by the SQL of their dimension. */
+  readonly columns: ReadonlyMap<string, readonly FieldValue[]>;
+}
+
+/** Returns the values of each stratum. */
+export async function sampleValues(logs: Logs, strata: readonly ValueStratum[]): Promise<readonly Sample[]> {
   const { run, columns, files, skipFields = [] } = logs;
   const dimensions = [...IDENTITY_DIMENSIONS, ...columnDimensions(columns, files)].filter(
     (one) => isIdentity(one) || !skipFields.includes(one.field),
   );
-  const members = strata.map(({ condition, window }) => `(${windowSql(window)} AND ${condition})`);
-  const cutoffs = strata.map(({ records, size }) => Math.ceil(SHUFFLE_RANGE * Math.min(1, size / records)));
-  const chosen = members.map((member, index) => `(${SHUFFLED} < ${cutoffs[index]} AND ${member})`);
-  // If an estimate is too low, the limit must not starve the other strata.
-  const ranks = chosen.map((test, index) => `WHEN ${test} THEN ${SHUFFLED} * ${SHUFFLE_RANGE} / ${cutoffs[index]}`);
-  const select = [
-    ...chosen,
+  const samples = await drawSamples(run, strata, [
     `left(_raw, ${MAX_TEXT})`,
     `left(_message, ${MAX_TEXT})`,
     ...dimensions.map(({ sql, ofPath }) => (ofPath === undefined ? sql : "_file")),
-  ];
-  // The scan evaluates this first. Where the offset alone rejects most records, it needs no field.
-  const coarse = chosen.map((test, index) =>
-    (cutoffs[index] ?? 0) < SELECTIVE * SHUFFLE_RANGE ? `${SHUFFLED} < ${cutoffs[index]}` : test,
-  );
-  const scope = scopeOfAll(strata.map(({ window, files }) => ({ ...window, files })));
-  const clauses = `FROM records() ${whereClause(filesSql(scope), coarse.join(" OR "), chosen.join(" OR "))}
-    ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
-  const { rows } = (await run({ sql: `SELECT ${select.join(", ")} ${clauses}`, ...limitsOf(scope) })).table;
+  ]);
   const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));
-  const embedded = rows.map((row) =>
-    embeddedValuesOf({ raw: String(row[strata.length]), message: String(row[strata.length + 1]) }),
-  );
-  const hasFields = embedded.some((fields) => [...fields.keys()].some((name) => !names.has(name)));
-  const usable = hasFields ? embedded : [];
-  const records = rows.map((row, index) => ({
-    row,
-    ...valuesOf(row.slice(strata.length), dimensions, names, usable[index]),
-  }));
-  return strata.map(({ isExhaustive }, index) => {
-    const sample = records.filter(({ row }) => row[index] === true);
-    return candidatesIn(sample, dimensions, isExhaustive === true);
+  const inText = textValuesByRow([...new Set(samples.filter((_, at) => strata[at]?.wanted !== "none").flat())], names);
+  return samples.map((rows, index) => {
+    const records = rows.map((row) => ({ inColumns: columnValuesOf(row, dimensions), inText: inText.get(row) ?? [] }));
+    const wanted = strata[index]?.wanted;
+    return {
+      candidates: wanted === "none" ? [] : candidatesIn(records, dimensions, wanted === "rare"),
+      columns: groupBy(
+        records.flatMap(({ inColumns }) => inColumns),
+        ({ dimension }) => dimension.sql,
+      ),
+    };
   });
 }
+
+/** The record, its message, and a value for each dimension. */
+type Row = readonly Value[];
+
+function textValuesByRow(rows: readonly Row[], names: ReadonlySet<string>): ReadonlyMap<Row, readonly FieldValue[]> {
+  const embedded = rows.map(([raw, message]) => embeddedValuesOf({ raw: String(raw), message: String(message) }));
+  const hasFields = embedded.some((fields) => [...fields.keys()].some((name) => !names.has(name)));
+  const usable = hasFields ? embedded : [];
+  return new Map(
+    rows.map((row, index) => [row, textValuesOf(String(row[0]), String(row[1]), names, usable[index] ?? new Map())]),
+  );
+}
+
+const columnValuesOf = (row: Row, dimensions: readonly Dimension[]): readonly FieldValue[] =>
+  dimensions.flatMap((dimension, index) => {
+    const value = textOf(row[2 + index]);
+    return value === null ? [] : { dimension, value: dimension.ofPath?.(value) ?? value };
+  });
 
 interface SampledRecord {
   readonly inColumns: readonly FieldValue[];
   readonly inText: readonly FieldValue[];
 }
-
-const valuesOf = (
-  [raw, message, ...cells]: readonly Value[],
-  dimensions: readonly Dimension[],
-  names: ReadonlySet<string>,
-  embedded: ReadonlyMap<string, string> = new Map(),
-): SampledRecord => ({
-  inColumns: dimensions.flatMap((dimension, index) => {
-    const value = textOf(cells[index]);
-    return value === null ? [] : { dimension, value: dimension.ofPath?.(value) ?? value };
-  }),
-  inText: textValuesOf(String(raw), String(message), names, embedded),
-});
 
 function candidatesIn(
   sample: readonly SampledRecord[],

@@ -5,16 +5,15 @@ import type { ResultTable, Value } from "../../job/result.js";
 import { whereClause } from "./buckets.js";
 import type { FieldValue } from "./dimensions.js";
 import { type Candidates, candidateSql } from "./sample-values.js";
-import { sum } from "./statistics.js";
 import {
   bucketSql,
   CLASSES_PER_DOUBLING,
+  endOf,
   type Grid,
   indexAt,
   type Measures,
   matchAggregates,
   sizeClassSql,
-  type Timeline,
 } from "./timeline.js";
 
 export interface Tallies {
@@ -32,14 +31,10 @@ export interface ValueSeries extends FieldValue, Tallies {
   readonly withField: Tallies;
 }
 
-/** In large logs, about this many of the records that do not match are counted. */
-const MAX_OTHERS = 150_000;
+/** How many records each counted one stands for. */
+export type Strides = Readonly<Record<"matches" | "others", number>>;
 
-/** Returns how many of the records that do not match each counted one stands for. */
-export const strideFor = ({ records }: Timeline, recent: Grid): number =>
-  Math.max(1, Math.floor(sum(records.slice(-recent.length)) / MAX_OTHERS));
-
-/** Two conditions for a sample, which has every match. */
+/** Two conditions for a sample. */
 export interface Sampling {
   readonly counted: string;
   /** The scan parses all fields only of these records, which include the counted ones. Its queries must all have this condition. */
@@ -60,12 +55,12 @@ export function valueSeriesSql(
     FROM records() ${whereClause(where, sampling?.parsed, `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
 }
 
-/** Reads the result of {@link valueSeriesSql}, which has all matches and one in `stride` of the other records. */
+/** Reads the result of {@link valueSeriesSql}. */
 export function valueSeriesOf(
   { dimension, values }: Candidates,
   table: ResultTable,
   grid: Grid,
-  stride: number,
+  strides: Strides,
 ): readonly ValueSeries[] {
   const filled = (value = 0): number[] => new Array<number>(grid.length).fill(value);
   const empty = (): Tallies => ({ records: filled(), matches: filled(), timed: filled(), doublings: filled() });
@@ -76,12 +71,15 @@ export function valueSeriesOf(
       { ...empty(), dimension, value, withField, firstMatchMs: filled(Number.POSITIVE_INFINITY) },
     ]),
   );
-  for (const row of table.rows.filter(([, bucket]) => bucket !== null)) {
+  // A shared scan may cover more than the grid.
+  const isInGrid = (bucket: Value): boolean =>
+    bucket !== null && msOf(bucket) >= grid.startMs && msOf(bucket) < endOf(grid);
+  for (const row of table.rows.filter(([, bucket]) => isInGrid(bucket ?? null))) {
     const index = indexAt(grid, msOf(row[1]));
-    addRow(withField, index, row, stride);
+    addRow(withField, index, row, strides);
     const series = all.get(row[0]);
     if (series === undefined) continue;
-    addRow(series, index, row, stride);
+    addRow(series, index, row, strides);
     if (row[4] !== null) series.firstMatchMs[index] = msOf(row[4]);
   }
   return [...all.values()];
@@ -91,10 +89,11 @@ function addRow(
   { records, matches, timed, doublings }: Tallies,
   index: number,
   row: readonly Value[],
-  stride: number,
+  strides: Strides,
 ): void {
-  records[index] = (records[index] ?? 0) + Number(row[3]) + stride * (Number(row[2]) - Number(row[3]));
-  matches[index] = (matches[index] ?? 0) + Number(row[3]);
+  const matched = strides.matches * Number(row[3]);
+  records[index] = (records[index] ?? 0) + matched + strides.others * (Number(row[2]) - Number(row[3]));
+  matches[index] = (matches[index] ?? 0) + matched;
   timed[index] = (timed[index] ?? 0) + Number(row[5] ?? 0);
   doublings[index] = (doublings[index] ?? 0) + Number(row[6] ?? 0) / CLASSES_PER_DOUBLING;
 }

@@ -18,6 +18,7 @@ import {
   truncationSentence,
   withDates,
 } from "../causes/summary.js";
+import { readerOf } from "../chain/spans.js";
 import { FAILURE_SEARCH, IS_ERROR, IS_ERROR_BY_WORDS, IS_FAILURE, IS_FAILURE_BY_WORDS } from "../error-conditions.js";
 import { countFailures } from "../failures/count-failures.js";
 import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
@@ -255,13 +256,14 @@ async function explainWindow(
   // The buckets at the ends of the window may also count matches outside it.
   const inner = { fromMs: fromMs + timeline.stepMs - 1, untilMs: window.untilMs - timeline.stepMs + 1 };
   const target = { condition, window, baselineMs, baseline, matches: countIn(matches, timeline, inner) };
-  const [comparison] = (await compareWindows(logs, [{ ...target, startMs: timeline.startMs }])).windows;
+  const records = countIn(timeline.records, timeline, inner);
+  const [comparison] = await compareWindows(readerOf(logs), [{ ...target, records, startMs: timeline.startMs }]);
   assert(comparison !== undefined, "each target has a comparison");
   const clock = clockOf(timeline.lastMs, timeZone);
   const counted = comparison.matches === 1 ? noun.replace(/^(error|match|message|slow request)e?s\b/, "$1") : noun;
   const count = `${countText(comparison.matches)} ${counted} ${periodText(clock, window.fromMs, window.untilMs)}.`;
   const series = seriesOf({ ...timeline, matches }, MAX_TIMELINE_BUCKETS);
-  return { ...NOTHING, ...explanationOf([count], comparison, window, clock), condition, timeline: series };
+  return { ...NOTHING, ...explanationOf([count], comparison, clock), condition, timeline: series };
 }
 
 /** Returns the keys that a result takes from its first incident. */

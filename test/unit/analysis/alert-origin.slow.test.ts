@@ -5,7 +5,7 @@ import { collectEvidence, type Evidence } from "../../../src/analysis/rules/aler
 import { evaluateRules } from "../../../src/analysis/rules/evaluate-rules.js";
 import { notificationOf } from "../../../src/analysis/rules/notification.js";
 import type { RunRuleQuery } from "../../../src/analysis/rules/rule-query.js";
-import { sampledSql } from "../../../src/analysis/series/sample-values.js";
+import { sampledSql } from "../../../src/analysis/series/draw-samples.js";
 import { advanceRule } from "../../../src/job/alert-status.js";
 import { logOf, minute, ruleOf } from "./rule-logs.js";
 
@@ -57,6 +57,17 @@ test("The origin of a new rise of all errors is known before any value is sample
   };
   await collectEvidence(rule, event, noting, ({ origin }) => steps.push(...(origin ? [origin[0]?.service ?? ""] : [])));
   expect(steps).toEqual(["store", "sample"]);
+});
+
+test("A column that only older logs have does not fail the analysis", async () => {
+  const withOldColumn: RunRuleQuery = async (request) => {
+    const result = await run(request);
+    if (!request.sql.startsWith("SELECT * ")) return result;
+    const columns = [...result.table.columns, { name: "request_id", type: "string" }, { name: "zone", type: "string" }];
+    return { ...result, table: { ...result.table, columns } };
+  };
+  const { origin } = await notified({ search: "level:error", above: 5 }, withOldColumn);
+  expect(origin?.[0].service).toBe("store");
 });
 
 test("A rule on a percentage names the origin, and rounds only its text", async () => {

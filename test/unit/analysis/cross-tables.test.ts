@@ -43,7 +43,7 @@ test.each([
       calls += 1;
       return run(request);
     });
-    return crossTables(ask, { candidates, selections: [selection], areCorrelated }, selection);
+    return crossTables(ask, candidates, selection, areCorrelated);
   });
   expect([found.length, calls]).toEqual([tables, scans]);
   for (const [at, own] of candidates.entries()) {

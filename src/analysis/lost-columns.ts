@@ -1,7 +1,7 @@
-/** Lets an analysis go on if the only node with one of its columns is omitted halfway. */
+/** Lets an analysis go on if the only logs with one of its columns are omitted halfway, as those of a failed node or of an earlier time are. */
 
-import type { RunQuery } from "../analysis/run-query.js";
 import { queryErrorOf } from "../job/query-error-details.js";
+import type { RunQuery } from "./run-query.js";
 
 /** Calls `analyze`, and again whenever a column that the logs had is unknown. Its `SELECT * … LIMIT 0` then lacks that column. */
 export async function withoutLostColumns<Value>(
