@@ -132,25 +132,21 @@ async function scanAll(run: RunQuery, requests: readonly Request[]): Promise<Rea
 }
 
 /** Returns the SQL of all queries, in order. */
-export function listQueries(queries: Queries): readonly string[] {
+function listQueries(queries: Queries): readonly string[] {
   const all: string[] = [];
   mapQueries(queries, (sql) => all.push(sql));
   return all;
 }
 
-/** Returns a runner that answers each call with the results that `answer` has for its queries. It ignores time ranges. */
-export const runnerFrom =
-  (answer: (queries: readonly string[]) => Promise<readonly QueryAnswer[]>): RunQuery =>
-  async ({ sql, also = [] }) => {
-    const [first, ...others] = await answer([sql, ...also]);
-    assert(first !== undefined, "there is a result for each query");
-    return {
-      table: first.table,
-      stats: { groups: first.groups },
-      also: others,
-      ...definedOnly({ notes: first.notes }),
-    };
+/** Returns a runner whose concurrent calls share a scan. The first scan also runs the queries in `ahead`. It ignores time ranges. */
+export function sharedRunner(run: RunQuery, ahead?: Queries): RunQuery {
+  const ask = sharedScans(run);
+  return async ({ sql, also = [] }) => {
+    const [{ first, others }] = await Promise.all([ask({ first: sql, others: also }), ask(ahead)]);
+    const { table, groups, notes } = first;
+    return { table, stats: { groups }, also: others, ...definedOnly({ notes }) };
   };
+}
 
 function mapQueries(queries: Queries, convert: (sql: string) => unknown): unknown {
   if (queries === undefined) return undefined;

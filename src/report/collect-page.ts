@@ -1,7 +1,7 @@
 /** Collects the data of the HTML page: the report, and the cube that is used to filter its panels. */
 
-import { runNamed, runnerFrom } from "../analysis/run-named.js";
-import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
+import { sharedRunner } from "../analysis/run-named.js";
+import type { RunQuery } from "../analysis/run-query.js";
 import { fitWidth } from "../base/safe-text.js";
 import { collectWith, type ReportOptions } from "./access-report.js";
 import { rowsOf } from "./answer-rows.js";
@@ -43,27 +43,10 @@ export async function collectPage(
     command,
     predicted,
   };
-  const together = scanTogether(answering);
+  const together = sharedRunner(answering);
   const [verdict, cube] = await Promise.all([
     collectVerdict(together, options, report.summary),
     collectCube(together, source),
   ]);
   return { report: { verdict, ...report }, cube: cube && { ...cube, verdict } };
-}
-
-/** Returns a runner that batches concurrent calls into one scan. */
-function scanTogether(run: RunQuery): RunQuery {
-  let queries: string[] = [];
-  let answers: Promise<readonly QueryAnswer[]> | undefined;
-  return runnerFrom(async (some) => {
-    const from = queries.length;
-    queries.push(...some);
-    answers ??= Promise.resolve().then(() => {
-      const all = queries;
-      queries = [];
-      answers = undefined;
-      return runNamed(run, all);
-    });
-    return (await answers).slice(from, from + some.length);
-  });
 }

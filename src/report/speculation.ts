@@ -4,8 +4,8 @@
  * if the whole log leads to the identical query.
  */
 
-import { listQueries, runNamed, runnerFrom } from "../analysis/run-named.js";
-import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
+import { sharedRunner } from "../analysis/run-named.js";
+import type { RunQuery } from "../analysis/run-query.js";
 import { collectWith, type ReportOptions } from "./access-report.js";
 import { verdictQueries } from "./collect-verdict.js";
 import type { CellShape } from "./cube/cube-queries.js";
@@ -45,22 +45,6 @@ export async function speculate(
   if (summary.requests < MIN_REQUESTS) return { run };
   const source = { parameters: options, summary, members };
   const shape = isPage ? shapeOf(source, sample.share) : undefined;
-  const queries = listQueries({
-    verdict: verdictQueries(options, summary),
-    cube: shape && cubeQueries(options, shape),
-  });
-  return { run: withExtraQueries(run, queries), shape };
-}
-
-/** Returns a runner that adds `more` to its first scan and caches their results. */
-function withExtraQueries(run: RunQuery, more: readonly string[]): RunQuery {
-  const known = new Map<string, QueryAnswer>();
-  let ahead = more;
-  return runnerFrom(async (queries) => {
-    const needed = [...queries.filter((sql) => !known.has(sql)), ...ahead];
-    const found = await runNamed(run, new Map(needed.map((sql) => [sql, sql])));
-    for (const [sql, answer] of found) if (ahead.includes(sql)) known.set(sql, answer);
-    ahead = [];
-    return queries.flatMap((sql) => found.get(sql) ?? known.get(sql) ?? []);
-  });
+  const queries = { verdict: verdictQueries(options, summary), cube: shape && cubeQueries(options, shape) };
+  return { run: sharedRunner(run, queries), shape };
 }

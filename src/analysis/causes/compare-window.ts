@@ -43,8 +43,6 @@ export interface Target extends Selection {
   readonly candidates?: readonly Candidates[] | undefined;
   /** The only values of `_file` that can have matches. The default is all files. */
   readonly files?: readonly string[] | undefined;
-  /** Those of the candidates that cannot be findings. */
-  readonly alike?: readonly Candidates[] | undefined;
   /** Values by which the matches were narrowed, so that all earlier matches have them too. */
   readonly narrowedTo?: readonly string[] | undefined;
   readonly baseline?: Baseline | undefined;
@@ -72,8 +70,8 @@ export interface WindowComparison extends Story {
 }
 
 /** Returns the candidates whose values are counted. */
-const countedOf = ({ candidates = [], alike }: Target): readonly Candidates[] =>
-  candidates.filter((one) => !isIdentity(one.dimension) && !alike?.includes(one));
+const countedOf = ({ candidates = [] }: Target): readonly Candidates[] =>
+  candidates.filter(({ dimension, isAlike }) => !isIdentity(dimension) && !isAlike);
 
 /** The first round of queries. Later rounds, for bystanders, traces and old values, are rare or read only short periods. */
 function readCounts({ ask, files, services }: Reader, target: Target) {
@@ -82,7 +80,7 @@ function readCounts({ ask, files, services }: Reader, target: Target) {
     writers: writersSql(target, services),
     patterns: matchPatternsSql(target),
   };
-  const tables = crossTables(ask, countedOf(target), target, target.alike !== undefined);
+  const tables = crossTables(ask, countedOf(target), target, target.baseline === undefined);
   return Promise.all([ask(queries, comparedPeriod(target)), tables]);
 }
 
@@ -123,15 +121,8 @@ async function countValues(reader: Reader, target: Target) {
   const counts = countedOf(target).flatMap((candidates) => valueCountsOf(candidates, tables));
   const enriched = rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo });
   const ranked = (await withoutBystanders(reader.ask, target, enriched, tables)).filter((one) => !isOfWriter(one));
-  return {
-    answers,
-    writers,
-    matches,
-    firstMs,
-    firstMatchMs,
-    ranked,
-    notDifferent: fieldsWithout(enriched, counts, target),
-  };
+  const notDifferent = fieldsWithout(enriched, counts, target);
+  return { answers, writers, matches, firstMs, firstMatchMs, ranked, notDifferent };
 }
 
 async function comparisonOf(reader: Reader, target: Target, counted: Counted, found: Chain): Promise<WindowComparison> {
@@ -197,22 +188,12 @@ function onsetOf({ onsetMs, window }: Target, leading: readonly RankedValue[]): 
 }
 
 /** Returns the fields that could have had a finding, and have none. */
-function fieldsWithout(
-  enriched: readonly RankedValue[],
-  counts: readonly ValueCounts[],
-  { alike = [], candidates = [] }: Target,
-): readonly string[] {
-  const different = new Set(enriched.map((one) => one.counts.dimension.field));
-  const compared = counts.filter(({ dimension, withField, others }) => {
-    return dimension.field !== "text" && sum(others) < sum(withField.others);
-  });
-  const all = [...compared, ...alike.filter(({ dimension }) => !isIdentity(dimension))];
-  const position = (one: (typeof all)[number]): number =>
-    candidates.findIndex(({ dimension }) => dimension.sql === one.dimension.sql);
-  const fields = all
-    .toSorted((left, right) => position(left) - position(right))
-    .map(({ dimension }) => dimension.field);
-  return [...new Set(fields)].filter((name) => !different.has(name));
+function fieldsWithout(enriched: readonly RankedValue[], counts: readonly ValueCounts[], target: Target): string[] {
+  const varied = counts.filter(({ withField, others }) => sum(others) < sum(withField.others));
+  const fields = (target.candidates ?? [])
+    .filter(({ dimension, isAlike }) => isAlike || varied.some((one) => one.dimension === dimension))
+    .flatMap(({ dimension }) => (isIdentity(dimension) || dimension.field === "text" ? [] : dimension.field));
+  return [...new Set(fields)].filter((name) => !enriched.some((one) => one.counts.dimension.field === name));
 }
 
 function findingOf({ counts, share, baselineShare, baseline, matches, isNew }: RankedValue): Finding {

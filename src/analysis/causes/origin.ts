@@ -7,7 +7,7 @@ import type { ResultTable } from "../../job/result.js";
 import type { Chain, Step } from "../chain/chain-model.js";
 import type { Services } from "../failures/services.js";
 import { LOG_KIND, OF_WRITER, stemOf } from "../series/dimensions.js";
-import { fraction, sum } from "../series/statistics.js";
+import { fraction, sum, totalCount } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
 import type { Finding, FirstRecord, Story } from "../series/why-model.js";
@@ -47,7 +47,7 @@ export function distinctShare(writers: readonly WriterCount[], isInWindow: boole
       countOf(own, (one) => one.isRequest),
     );
   });
-  return 1 - fraction(sum(repeats), sum(matches.map(({ count }) => count)));
+  return 1 - fraction(sum(repeats), totalCount(matches));
 }
 
 /** A proxy or a regular caller has most of the baseline too. */

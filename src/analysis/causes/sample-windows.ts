@@ -41,27 +41,27 @@ export async function sampleWindows(
     targets: targets.map((target) => {
       const [matches, others] = unsampled.includes(target) ? samples.slice(2 * unsampled.indexOf(target)) : [];
       if (matches === undefined || others === undefined) return target;
-      const alike = target.baseline === undefined ? alikeDimensions(matches, others) : undefined;
-      return { ...target, candidates: matches.candidates, alike };
+      const candidates = matches.candidates.map((one) => ({
+        ...one,
+        isAlike: target.baseline === undefined && isAlike(one, matches, others),
+      }));
+      return { ...target, candidates };
     }),
     more: samples.slice(strata.length),
   };
 }
 
-/** Returns the dimensions in which no value is more frequent among the matches than among the other records. */
-function alikeDimensions(matches: Sample, others: Sample): readonly Candidates[] {
-  return matches.candidates.flatMap((candidates) => {
-    const shareIn = ({ columns }: Sample, value: string) => {
-      const all = columns.get(candidates.dimension.sql) ?? [];
-      const share = fraction(all.filter((one) => one.value === value).length, all.length);
-      return { share, variance: fraction(share * (1 - share), all.length), size: all.length };
-    };
-    const isAlike = (value: string): boolean => {
-      const [own, other] = [shareIn(matches, value), shareIn(others, value)];
-      const margin = SIGMAS * Math.sqrt(own.variance + other.variance);
-      // A value that nearly all records have may be new, and is then compared with the past.
-      return other.size >= MIN_OTHERS && other.share + margin < SATURATED && own.share - other.share + margin < MIN_GAP;
-    };
-    return candidates.values.every(isAlike) ? candidates : [];
+/** Whether no value is more frequent among the matches than among the other records. */
+function isAlike({ dimension, values }: Candidates, matches: Sample, others: Sample): boolean {
+  const shareIn = ({ columns }: Sample, value: string) => {
+    const all = columns.get(dimension.sql) ?? [];
+    const share = fraction(all.filter((one) => one.value === value).length, all.length);
+    return { share, variance: fraction(share * (1 - share), all.length), size: all.length };
+  };
+  return values.every((value) => {
+    const [own, other] = [shareIn(matches, value), shareIn(others, value)];
+    const margin = SIGMAS * Math.sqrt(own.variance + other.variance);
+    // A value that nearly all records have may be new, and is then compared with the past.
+    return other.size >= MIN_OTHERS && other.share + margin < SATURATED && own.share - other.share + margin < MIN_GAP;
   });
 }

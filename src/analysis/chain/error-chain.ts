@@ -16,7 +16,7 @@ import type { Services } from "../failures/services.js";
 import type { Answers } from "../run-named.js";
 import { whereClause } from "../series/buckets.js";
 import { IDENTITY_SQL } from "../series/identity.js";
-import { sum } from "../series/statistics.js";
+import { totalCount } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { bucketSql, isoOf, textOf } from "../series/timeline.js";
 import type { Finding, TimeWindow } from "../series/why-model.js";
@@ -246,7 +246,7 @@ function calleeFinding(origin: Suspect, failures: readonly Failure[]): Finding |
   const [caller] = callers;
   if (reported === undefined || caller === undefined) return undefined;
   const all = failures.filter((one) => !one.isRequest || callers.includes(one));
-  const [matches = 0, total = 1] = [callers, all].map((some) => sum(some.map(({ count }) => count)));
+  const [matches = 0, total = 1] = [callers, all].map((some) => totalCount(some));
   const times = { ...newSince(timeMs), ...(!isNew && { firstSeen: null }) };
   // A record may spell an address in another way, so the search is for the wording of the caller.
   const search = fieldTerm("_pattern", caller.exception ? maskMessage(caller.headline) : caller.pattern);

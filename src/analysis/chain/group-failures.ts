@@ -5,7 +5,7 @@ import { maskMessage } from "../../engine/front/formats.js";
 import type { Topology } from "../calls/topology.js";
 import { kindKey } from "../failures/error-kinds.js";
 import type { Services } from "../failures/services.js";
-import { sum } from "../series/statistics.js";
+import { sum, totalCount } from "../series/statistics.js";
 import type { Failure, FailureEvent } from "./chain-model.js";
 import { eventOf, withCallee } from "./failure-events.js";
 import type { Kind } from "./risen-kinds.js";
@@ -27,7 +27,6 @@ type Counted = Pick<Failure, "count">;
 export const isStray = ({ count }: Counted, other: Counted): boolean =>
   count < MIN_COUNT && DOMINANCE * count <= other.count;
 
-const countOf = (events: readonly Counted[]): number => sum(events.map(({ count }) => count));
 const fileKey = (event: Pick<FailureEvent, "node" | "path" | "service" | "pattern">): string =>
   `${event.node} ${event.path} ${kindKey(event)}`;
 
@@ -42,7 +41,7 @@ export function groupFailures(
     [...groupBy(tallies, fileKey)].flatMap(([key, own]) => {
       const found = (sampled.get(key) ?? []).filter(({ timeMs }) => timeMs >= own[0].timeMs);
       const examples = found.length > 0 ? found : [eventOf([own[0]])];
-      const [count, lastMs] = [countOf(own) / examples.length, Math.max(...own.map((one) => one.lastMs))];
+      const [count, lastMs] = [totalCount(own) / examples.length, Math.max(...own.map((one) => one.lastMs))];
       return examples.map(
         (event): Weighted => ({ ...withCallee(event, topology), count, lastMs, isNew, hasBackground }),
       );
@@ -77,12 +76,12 @@ function causeKey({ service, pattern, call, isRequest, exception, headline, mess
 /** Returns the values with their counts, the most frequent first. */
 function ranked(events: readonly Weighted[], keyOf: (event: Weighted) => string | undefined): [string, number][] {
   return [...groupBy(events, keyOf)]
-    .flatMap(([value, own]): [string, number][] => (value === undefined ? [] : [[value, countOf(own)]]))
+    .flatMap(([value, own]): [string, number][] => (value === undefined ? [] : [[value, totalCount(own)]]))
     .sort((left, right) => right[1] - left[1]);
 }
 
 function failureOf(events: Group<Weighted>, services: Services): Failure {
-  const count = Math.max(1, Math.round(countOf(events)));
+  const count = Math.max(1, Math.round(totalCount(events)));
   const wordingOf = ({ call, pattern }: Weighted): string => call?.outcome ?? pattern;
   const [[usual] = []] = ranked(events, wordingOf);
   const [[instance, ofInstance = 0] = []] = ranked(events, (event) => services.instanceOf(event));

@@ -3,7 +3,7 @@
 import type { Topology } from "../calls/topology.js";
 import { ERROR_WORDS, isErrorLevel, THROWN_MESSAGE } from "../error-conditions.js";
 import { DETAIL } from "../failures/fold-lines.js";
-import { sum } from "../series/statistics.js";
+import { totalCount } from "../series/statistics.js";
 import { eventOf, withCallee } from "./failure-events.js";
 import type { Remark } from "./follow-calls.js";
 import type { Kind } from "./risen-kinds.js";
@@ -14,7 +14,7 @@ const FAILURE_WORDS = new RegExp(ERROR_WORDS.replace("(?i)", ""), "i");
 /** Whether a rise below the level of errors is one of failed calls to a known callee, of exceptions, or of errors in a log without levels. */
 export function isHiddenFailure({ tallies, hasRisen }: Kind, topology: Topology): boolean {
   const [first] = tallies;
-  if (!hasRisen || sum(tallies.map(({ count }) => count)) < MIN_HIDDEN_COUNT) return false;
+  if (!hasRisen || totalCount(tallies) < MIN_HIDDEN_COUNT) return false;
   // A server's warnings about connections concern its clients.
   if (DETAIL.test(first.message) || topology.isServer(first.service)) return false;
   const { call, isRequest, exception } = withCallee(eventOf([first]), topology);
@@ -33,7 +33,7 @@ export function remarksOf(kinds: readonly Kind[]): readonly Remark[] {
     if ((hasBackground && !hasRisen) || DETAIL.test(first.message) || first.pattern.includes("<path>")) return [];
     const { level, pattern } = first;
     const isTrouble = level === "warn" || isErrorLevel(level) || (level === null && FAILURE_WORDS.test(pattern));
-    return { ...first, isTrouble, hasRisen, count: sum(tallies.map(({ count }) => count)) };
+    return { ...first, isTrouble, hasRisen, count: totalCount(tallies) };
   });
   return remarks.sort((left, right) => left.timeMs - right.timeMs);
 }

@@ -2,7 +2,7 @@
 
 import { type Group, groupsOf } from "../../base/group-by.js";
 import { countText, quoted } from "../series/phrases.js";
-import { binomialEvidence, fraction, sum } from "../series/statistics.js";
+import { binomialEvidence, fraction, totalCount } from "../series/statistics.js";
 import type { Step } from "./chain-model.js";
 import type { Activity, Timed } from "./read-activity.js";
 
@@ -23,10 +23,8 @@ export interface SlowedLog extends Step {
   readonly usualMs: number;
 }
 
-const countOf = (some: readonly Timed[]): number => sum(some.map(({ count }) => count));
-
 function quantileOf(some: readonly Timed[], rank: number): Timed | undefined {
-  let rest = rank * countOf(some);
+  let rest = rank * totalCount(some);
   for (const one of some.toSorted((left, right) => left.ms - right.ms)) {
     rest -= one.count;
     if (rest <= 0) return one;
@@ -44,10 +42,10 @@ function slowdownOf(
   minMs: number,
 ): SlowedLog | undefined {
   const earlier = all.filter(({ isLater }) => !isLater);
-  const hasUsual = countOf(earlier) >= MIN_USUAL_RECORDS;
+  const hasUsual = totalCount(earlier) >= MIN_USUAL_RECORDS;
   const thresholdMs = Math.max(minMs, hasUsual ? MIN_FACTOR * (quantileOf(earlier, USUAL_QUANTILE)?.ms ?? 0) : 0);
   const slow = all.filter(({ isLater, ms }) => isLater && ms >= thresholdMs);
-  const [count, before] = [countOf(slow), countOf(earlier.filter(({ ms }) => ms >= thresholdMs))];
+  const [count, before] = [totalCount(slow), totalCount(earlier.filter(({ ms }) => ms >= thresholdMs))];
   const share = (outbreak.untilMs - outbreak.fromMs) / (outbreak.untilMs - baseline.fromMs);
   const hasRisen =
     count * (1 - share) >= MIN_GROWTH * before * share &&
@@ -55,7 +53,7 @@ function slowdownOf(
   const typical = quantileOf(slow, 0.5);
   if (typical === undefined || count < MIN_SLOW_RECORDS || !hasRisen) return undefined;
   const instance = services.instanceOf(typical);
-  const isSole = fraction(countOf(slow.filter((one) => services.instanceOf(one) === instance)), count) >= SOLE_SHARE;
+  const isSole = fraction(totalCount(slow.filter((one) => services.instanceOf(one) === instance)), count) >= SOLE_SHARE;
   const [usualMs, slowMs] = [hasUsual ? (quantileOf(earlier, 0.5)?.ms ?? 0) : 0, typical.ms];
   const took = `${countText(count)} operations took about ${msText(slowMs)}`;
   const observation = hasUsual

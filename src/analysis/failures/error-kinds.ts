@@ -12,7 +12,7 @@ import type { ScanScope } from "../run-named.js";
 import type { LogSpan } from "../series/buckets.js";
 import type { FieldValue } from "../series/dimensions.js";
 import { IDENTITY_SQL, SIGNATURE, UNTRACED_PATTERN } from "../series/identity.js";
-import { sum } from "../series/statistics.js";
+import { totalCount } from "../series/statistics.js";
 import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
 import { hullOf } from "../series/time-windows.js";
 import { MAX_KINDS, type Timeline, textOf } from "../series/timeline.js";
@@ -93,7 +93,7 @@ function kindOfRow(row: readonly Value[], services: Services): ErrorKind {
 function combined(parts: readonly ErrorKind[]): readonly ErrorKind[] {
   return groupsOf(parts, kindKey).map((own) => ({
     ...own[0],
-    count: sum(own.map(({ count }) => count)),
+    count: totalCount(own),
     lastMs: Math.max(...own.map(({ lastMs }) => lastMs)),
   }));
 }

@@ -3,6 +3,7 @@
 import type { ResultTable } from "../../job/result.js";
 import type { SilentOrigin } from "../anomaly/silence.js";
 import type { UndatedLine } from "../calls/undated-lines.js";
+import type { Target } from "../causes/compare-window.js";
 import type { Reader } from "../chain/spans.js";
 import type { Counted } from "../failures/count-failures.js";
 import type { ErrorKind } from "../failures/error-kinds.js";
@@ -14,7 +15,7 @@ import type { TimeWindow } from "../series/why-model.js";
 import type { Gap } from "./gaps.js";
 import type { Signal, SignalGroup } from "./signals.js";
 
-export interface DetectOptions {
+export interface DetectOptions extends Pick<Target, "baseline"> {
   /** Requests that are faster than this are never slow. Infinity turns the search for slow requests off. */
   readonly minSlowMs: number;
   /** When to count single values, and to seek machines that resumed. `after-rise` needs a rise of a total. */
@@ -38,6 +39,8 @@ export interface Survey extends Counted, Reader, DetectOptions {
   readonly errorTotals: readonly Signal[];
   readonly errorRises: readonly SignalGroup[];
   readonly slowRises: readonly Signal[];
+  /** The comparisons that the second scan has run. */
+  readonly foreseen?: readonly Target[];
 }
 
 /** A machine or log that is silent, or was. */

@@ -3,15 +3,16 @@
  * and silent machines, each with its onset, its end and the values that set it apart.
  */
 
+import { groupsOf } from "../../base/group-by.js";
 import { MINUTE_MS } from "../../base/time-units.js";
-import { compareWindows, prefetchWindow, type Target, type WindowComparison } from "../causes/compare-window.js";
+import { compareWindows, prefetchWindow, type WindowComparison } from "../causes/compare-window.js";
 import { sampleWindows } from "../causes/sample-windows.js";
 import { clockOf, withDates } from "../causes/summary.js";
 import { DOMINANT, excessMatches, mostRelevant, type Rise } from "../series/find-onset.js";
 import { type Logs, unionOf } from "../series/sample-values.js";
 import { overlaps } from "../series/time-windows.js";
 import type { Measures, Timeline } from "../series/timeline.js";
-import type { Baseline, Finding, Incident } from "../series/why-model.js";
+import type { Finding, Incident } from "../series/why-model.js";
 import { weigh } from "./blips.js";
 import { type MatchWords, silenceIncident, slowedSentence, surgeIncident } from "./describe-incident.js";
 import { detectIncidents, surveyOf } from "./detect-incidents.js";
@@ -19,7 +20,7 @@ import type { DetectOptions, Outage, Survey } from "./detector.js";
 import { examineValues, recentStrata } from "./examine-values.js";
 import { instancesOf, silentInstance } from "./instances.js";
 import { type Explained, isSameIncident, withoutMinorRises } from "./one-headline.js";
-import type { SignalGroup } from "./signals.js";
+import type { Signal, SignalGroup } from "./signals.js";
 import { splitSurge } from "./split-surge.js";
 import { conditionOf, type Surge, surgesOf } from "./surges.js";
 import { beforeOutage, foreseenTargets, preferForeseen, targetOf } from "./targets.js";
@@ -35,7 +36,6 @@ const SAME_SHARE = 0.8;
 const RELATED_MS = 10 * MINUTE_MS;
 
 export interface IncidentOptions extends DetectOptions, MatchWords {
-  readonly baseline?: Baseline | undefined;
   /** Omits the incidents that ended by this time, in Unix milliseconds. */
   readonly endsAfterMs?: number;
   /** Whether each headline has a date, even on the day of the last record. */
@@ -59,32 +59,29 @@ export interface FoundIncident {
  * reveal or narrow takes a third.
  */
 export async function findIncidents(logs: Logs, measures: Measures, timeline: Timeline, options: IncidentOptions) {
-  const { survey, foreseen } = await secondScan(surveyOf(logs, measures, timeline, options), options);
-  const { outages, ...detection } = await detectIncidents(survey);
+  const { endsAfterMs = Number.NEGATIVE_INFINITY } = options;
+  const isListed = ({ isOngoing, untilMs }: Outage | Rise): boolean => isOngoing || untilMs > endsAfterMs;
+  const survey = await secondScan(surveyOf(logs, measures, timeline, options), isListed);
+  const { errors, slow, outages } = await detectIncidents(survey);
   const blips: Surge[] = [];
-  const { endsAfterMs = Number.NEGATIVE_INFINITY, baseline } = options;
-  const periods = [...outages, ...[...detection.errors, ...detection.slow].flat().map(({ rise }) => rise)];
   // No incident outlasts its signals.
-  if (!periods.some((period) => isListed(period, options))) return { found: [], blips };
+  if (![...outages, ...[...errors, ...slow].flat().map(({ rise }) => rise)].some(isListed)) return { found: [], blips };
   const explainKind = async (groups: readonly SignalGroup[]): Promise<readonly Explained[]> => {
     const surges = await lastingSurges(groups, survey, blips);
-    const targets = surges.map((surge) =>
-      preferForeseen(targetOf(surge, surges, survey, baseline), foreseen, timeline),
-    );
+    const targets = surges.map((surge) => preferForeseen(targetOf(surge, surges, survey), survey));
     const comparisons = await compareWindows(survey, options.omitsCauses ? [] : targets);
     return surges.map((surge, index) => ({ surge, comparison: comparisons[index] }));
   };
-  const explain = async (kinds: readonly (readonly SignalGroup[])[]) =>
-    (await Promise.all(kinds.map(explainKind))).flat();
+  const explain = async (groups: readonly SignalGroup[]): Promise<readonly Explained[]> =>
+    (await Promise.all(groupsOf(groups, ([first]) => isSlow(first)).map(explainKind))).flat();
   const [first, justBefore] = await Promise.all([
-    explain([withoutMinorRises(detection.errors, timeline), detection.slow]),
+    explain([...withoutMinorRises(errors, timeline), ...slow]),
     Promise.all(outages.map((outage) => (options.omitsCauses ? undefined : beforeOutage(outage, survey)))),
   ]);
-  const merged = withoutRepeats(first);
-  const joined = merged.flat().length < first.length ? await explain(merged) : first;
+  const merged = groupsOf(first, ({ surge }) => isSlow(surge)).flatMap(withoutRepeats);
+  const joined = merged.length < first.length ? await explain(merged) : first;
   const split = (await Promise.all(joined.map((one) => splitSurge(one, survey)))).flat();
-  const byKind = [false, true].map((isSlow) => split.filter(([one]) => (one.thresholdMs !== undefined) === isSlow));
-  const explained = split.length > joined.length ? await explain(byKind) : joined;
+  const explained = split.length > joined.length ? await explain(split) : joined;
   const clock = clockOf(timeline.lastMs, options.timeZone);
   const context = { ...options, timeline, clock, headlineClock: options.showsDates ? withDates(clock) : clock };
   const silences = outages.map((outage, index) => ({
@@ -93,13 +90,6 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
   }));
   const restarts = explained.filter(({ comparison }) => comparison?.restarted !== undefined);
   blips.push(...restarts.map(({ surge, comparison }) => ({ ...surge, restarted: comparison?.restarted })));
-  const isSlowedBy = (slow: Explained, errors: Explained): boolean =>
-    slow.surge.thresholdMs !== undefined &&
-    errors.surge.thresholdMs === undefined &&
-    // Traces locate a delay better than a few errors do, and a delay that outlasts the errors is more urgent.
-    !(slow.comparison?.evidence && slow.comparison.isTraced) &&
-    (errors.surge.rise.isOngoing || !slow.surge.rise.isOngoing) &&
-    isSameIncident(slow, errors);
   const listed = explained.filter(
     (one) => !restarts.includes(one) && !explained.some((other) => isSlowedBy(one, other)),
   );
@@ -125,24 +115,26 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
   return { found, blips };
 }
 
-const isListed = (
-  { isOngoing, untilMs }: Pick<Rise, "isOngoing" | "untilMs">,
-  { endsAfterMs }: IncidentOptions,
-): boolean => isOngoing || untilMs > (endsAfterMs ?? Number.NEGATIVE_INFINITY);
+const isSlow = ({ thresholdMs }: Pick<Signal, "thresholdMs">): boolean => thresholdMs !== undefined;
 
-/** Counts the single values. The same scan runs the comparisons of the `foreseen` targets, which the totals already show. */
-async function secondScan(
-  first: Survey,
-  options: IncidentOptions,
-): Promise<{ readonly survey: Survey; readonly foreseen: readonly Target[] }> {
+const isSlowedBy = (slow: Explained, errors: Explained): boolean =>
+  isSlow(slow.surge) &&
+  !isSlow(errors.surge) &&
+  // Traces locate a delay better than a few errors do, and a delay that outlasts the errors is more urgent.
+  !(slow.comparison?.evidence && slow.comparison.isTraced) &&
+  (errors.surge.rise.isOngoing || !slow.surge.rise.isOngoing) &&
+  isSameIncident(slow, errors);
+
+/** Counts the single values. The same scan runs the comparisons of the incidents that the totals already show. */
+async function secondScan(first: Survey, isListed: (rise: Rise) => boolean): Promise<Survey> {
   const { examinesValues, errorTotals, slowRises, timeline } = first;
   if (examinesValues === "never" || (examinesValues === "after-rise" && errorTotals.length + slowRises.length === 0))
-    return { survey: first, foreseen: [] };
-  const hasRise = errorTotals.some(({ rise }) => isListed(rise, options));
+    return first;
+  const hasRise = errorTotals.some(({ rise }) => isListed(rise));
   const { errors, slow } = hasRise ? await detectIncidents(first) : { errors: [], slow: [] };
   const surges = await lastingSurges(withoutMinorRises(errors, timeline), first, []);
   const strata = recentStrata(first);
-  const { targets, more } = await sampleWindows(first, foreseenTargets(surges, first, options.baseline), strata);
+  const { targets, more } = await sampleWindows(first, foreseenTargets(surges, first), strata);
   const ofTotals = targets.filter((_, index) => surges[index]?.values.length === 0);
   const candidates = unionOf([...ofTotals, ...more].map((one) => one.candidates ?? []));
   const ofRequests = more.find((_, index) => strata[index]?.wanted === "rare")?.candidates ?? [];
@@ -152,7 +144,7 @@ async function secondScan(
     // Traced requests need a scan of their own.
     first.spans.span === undefined && lastingSurges(slow, first, []),
   ]);
-  return { survey, foreseen: targets };
+  return { ...survey, foreseen: targets };
 }
 
 /** Adds the other surges to `blips`. A blip must not narrow a concurrent surge, so the rest are then outlined again. */
@@ -208,20 +200,17 @@ function byUrgency(surges: readonly Surge[]): readonly Surge[] {
 }
 
 /** Merges each surge into a concurrent one with the same cause, as when a deployment reaches the next machine. */
-function withoutRepeats(all: readonly Explained[]): readonly (readonly SignalGroup[])[] {
-  return [false, true].map((isSlow) => {
-    const kept: { readonly first: Explained; group: SignalGroup }[] = [];
-    const ofKind = all.filter(({ surge }) => (surge.thresholdMs !== undefined) === isSlow);
-    for (const next of ofKind.sort((left, right) => left.surge.onsetMs - right.surge.onsetMs)) {
-      const same = kept.find(
-        ({ first }) =>
-          (overlaps(first.surge.rise, next.surge.rise) && repeats(next, first)) || isSameIncident(next, first),
-      );
-      if (same === undefined) kept.push({ first: next, group: next.surge.group });
-      else same.group = [...same.group, ...next.surge.group];
-    }
-    return kept.map(({ group }) => group);
-  });
+function withoutRepeats(ofKind: readonly Explained[]): readonly SignalGroup[] {
+  const kept: { readonly first: Explained; group: SignalGroup }[] = [];
+  for (const next of ofKind.toSorted((left, right) => left.surge.onsetMs - right.surge.onsetMs)) {
+    const same = kept.find(
+      ({ first }) =>
+        (overlaps(first.surge.rise, next.surge.rise) && repeats(next, first)) || isSameIncident(next, first),
+    );
+    if (same === undefined) kept.push({ first: next, group: next.surge.group });
+    else same.group = [...same.group, ...next.surge.group];
+  }
+  return kept.map(({ group }) => group);
 }
 
 function repeats({ comparison: later }: Explained, { comparison: earlier }: Explained): boolean {

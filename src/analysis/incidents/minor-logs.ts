@@ -7,7 +7,7 @@ import { groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import type { ScanScope } from "../run-named.js";
 import type { FieldValue } from "../series/dimensions.js";
-import { sum } from "../series/statistics.js";
+import { sum, totalCount } from "../series/statistics.js";
 import { endOf } from "../series/timeline.js";
 import type { Survey } from "./detector.js";
 import { instancesOf } from "./instances.js";
@@ -29,13 +29,12 @@ export function minorLogs(survey: Survey): readonly MinorLog[] {
     ...services.writerOf([file, node]),
     count,
   }));
-  const countOf = (some: Readonly<typeof timed>): number => sum(some.map(({ count }) => count));
-  const [durations, records, instances] = [countOf(timed), sum(timeline.records), instancesOf(survey)];
+  const [durations, records, instances] = [totalCount(timed), sum(timeline.records), instancesOf(survey)];
   const recordsOf = (name: string): number => sum(instances.map((one) => (one.service === name ? one.records : 0)));
   return groupsOf(timed, ({ service }) => service)
-    .filter((own) => countOf(own) >= MIN_DURATIONS && countOf(own) < MAX_SHARE * durations)
+    .filter((own) => totalCount(own) >= MIN_DURATIONS && totalCount(own) < MAX_SHARE * durations)
     .filter(([{ service }]) => recordsOf(service) < MAX_SHARE * records)
-    .sort((left, right) => countOf(right) - countOf(left))
+    .sort((left, right) => totalCount(right) - totalCount(left))
     .slice(0, MAX_SERVICES)
     .map((own) => {
       const { field, value, search } = services.describe(own[0]);

@@ -5,7 +5,6 @@ import { LOOK_BACK_MS, type Target } from "../causes/compare-window.js";
 import { firstRecordsOf, firstRecordsSql, type JustBefore } from "../causes/just-before.js";
 import { countIn } from "../series/time-windows.js";
 import { type Grid, indexAt } from "../series/timeline.js";
-import type { Baseline } from "../series/why-model.js";
 import type { Outage, Survey } from "./detector.js";
 import { outbreakOf } from "./outbreaks.js";
 import { comparedWindow, conditionOf, filesOfSurge, type Surge } from "./surges.js";
@@ -19,8 +18,8 @@ const MIN_LEADING_SHARE = 0.1;
 const baselineOf = (timeMs: number, { startMs }: Grid): number => Math.max(startMs, timeMs - LOOK_BACK_MS);
 
 /** `all` are the surges of the same kind. */
-export function targetOf(surge: Surge, all: readonly Surge[], survey: Survey, baseline: Baseline | undefined): Target {
-  const [{ measures, timeline, healthy }, window] = [survey, comparedWindow(surge.rise)];
+export function targetOf(surge: Surge, all: readonly Surge[], survey: Survey): Target {
+  const [{ measures, timeline, baseline, healthy }, window] = [survey, comparedWindow(surge.rise)];
   return {
     condition: conditionOf(surge, measures),
     window,
@@ -39,11 +38,7 @@ export function targetOf(surge: Surge, all: readonly Surge[], survey: Survey, ba
 }
 
 /** Takes the surges that the totals show. A new kind of error often begins just before its total rises, and then marks the onset. */
-export function foreseenTargets(
-  surges: readonly Surge[],
-  survey: Survey,
-  baseline: Baseline | undefined,
-): readonly Target[] {
+export function foreseenTargets(surges: readonly Surge[], survey: Survey): readonly Target[] {
   const { kinds, timeline } = survey;
   const earlier = surges.map(({ rise, ...surge }) => {
     const leading = kinds.find(
@@ -53,16 +48,16 @@ export function foreseenTargets(
     const fromMs = leading && timeline.startMs + indexAt(timeline, leading.firstMs) * timeline.stepMs;
     return { ...surge, rise: { ...rise, fromMs: Math.min(rise.fromMs, fromMs ?? rise.fromMs) } };
   });
-  return earlier.map((surge) => targetOf(surge, earlier, survey, baseline));
+  return earlier.map((surge) => targetOf(surge, earlier, survey));
 }
 
 /** A single value can place the edges of a rise a little differently than the total does. That is not worth another scan. */
-export function preferForeseen(target: Target, foreseen: readonly Target[], { stepMs }: Grid): Target {
+export function preferForeseen(target: Target, { foreseen = [], timeline }: Survey): Target {
   const known = foreseen.find(
     ({ condition, window, matches, outbreak }) =>
       condition === target.condition &&
       outbreak?.where === target.outbreak?.where &&
-      [0, stepMs].includes(target.window.fromMs - window.fromMs) &&
+      [0, timeline.stepMs].includes(target.window.fromMs - window.fromMs) &&
       Math.min(matches, target.matches) >= SAME_SHARE * Math.max(matches, target.matches),
   );
   if (known === undefined) return target;

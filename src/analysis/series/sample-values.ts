@@ -43,6 +43,8 @@ export interface ValueStratum extends Stratum {
 export interface Candidates {
   readonly dimension: Dimension;
   readonly values: readonly string[];
+  /** Set if a sample of the other records has shown that none of the values can be a finding. */
+  readonly isAlike?: boolean;
 }
 
 export interface Sample {

@@ -2,6 +2,9 @@
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
+export const totalCount = (items: readonly { readonly count: number }[]): number =>
+  sum(items.map(({ count }) => count));
+
 export const fraction = (part: number, whole: number): number => (whole === 0 ? 0 : part / whole);
 
 const term = (observed: number, expected: number): number =>

@@ -7,7 +7,7 @@ import { EMBEDDED_PREFIX, fieldTerm } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { type Duration, durationOf, durationsOf, type Field } from "./fields.js";
-import { sum } from "./statistics.js";
+import { totalCount } from "./statistics.js";
 import { textOf } from "./timeline.js";
 
 /** These bound the length of a query. */
@@ -120,9 +120,8 @@ interface Unit extends Duration {
 
 /** The unit of most records comes last. */
 function unitsOf({ field, files }: TimedField): readonly Unit[] {
-  const countOf = (some: readonly FileMagnitude[]): number => sum(some.map(({ count }) => count));
   const [usual, ...others] = groupsOf(files, ({ typical }) => durationOf(field, typical).msPerUnit).toSorted(
-    (left, right) => countOf(right) - countOf(left),
+    (left, right) => totalCount(right) - totalCount(left),
   );
   const rare = others.map((own) => ({ ...durationOf(field, own[0].typical), files: own.slice(0, MAX_LISTED_FILES) }));
   return [...rare, durationOf(field, usual?.[0].typical)];
