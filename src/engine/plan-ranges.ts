@@ -7,6 +7,7 @@ import type { ScanMask } from "../job/masks.js";
 import type { FilePod } from "../job/pods.js";
 import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
+import { adaptiveFormat } from "./formats/definitions/adaptive-formats.js";
 import { MAX_PARTIAL_BYTES } from "./formats/lines/nul-runs.js";
 import type { CallExpression, Expression } from "./plan.js";
 
@@ -46,6 +47,12 @@ const PAGE_BYTES = 4096;
 
 /** A read of its own costs more than skipping a smaller gap saves. */
 const MIN_GAP_BYTES = 64 * 1024;
+
+/** Whether a scan may join lines that have a header each. It then starts to read far before its range. */
+export function joinsLines(format: string): boolean {
+  const { joins, traceJoin } = adaptiveFormat(format);
+  return (joins ?? traceJoin) !== undefined;
+}
 
 /** Returns sorted, disjoint ranges. Every record of the given range that passes the filter starts in one of them. */
 export function matchingRanges(filter: Expression | null, origin: FileOrigin & ByteRange): readonly ByteRange[] {

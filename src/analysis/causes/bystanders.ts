@@ -5,8 +5,9 @@ import type { Ask } from "../run-named.js";
 import { ADDRESS_FIELD, type FieldValue, valueSql } from "../series/dimensions.js";
 import { type Proportion, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
-import type { CrossTable, Selection } from "./count-values.js";
+import type { CrossTable } from "./count-values.js";
 import { isEnriched, MIN_GAP, MIN_OTHERS, type RankedValue, shareOf } from "./rank-values.js";
+import type { Selection } from "./target.js";
 
 /** Each value can triple the number of groups. */
 const MAX_VALUES = 8;

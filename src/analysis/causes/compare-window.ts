@@ -1,27 +1,27 @@
 /** Compares the matches in some windows with the other records. The windows share scans of the hours around them. */
 
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
-import { type Chain, NO_CHAIN, type Outbreak } from "../chain/chain-model.js";
+import { type Chain, NO_CHAIN } from "../chain/chain-model.js";
 import { errorChain, readScene } from "../chain/error-chain.js";
 import { durationChain } from "../chain/quiet-origins.js";
 import { slowChain } from "../chain/slow-chain.js";
 import { hasSpans, type Reader } from "../chain/spans.js";
-import type { HealthyLogs } from "../failures/healthy-logs.js";
 import { valueSql } from "../series/dimensions.js";
 import { isIdentity } from "../series/identity.js";
 import type { Candidates } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
-import type { Baseline, Finding, FirstRecord, PatternFinding, Story, TimeWindow } from "../series/why-model.js";
+import type { Finding, FirstRecord, PatternFinding, Story, TimeWindow } from "../series/why-model.js";
 import { withoutBystanders } from "./bystanders.js";
 import { withoutCoincidence } from "./coincident-flood.js";
-import { comparedPeriod, crossTables, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
+import { crossTables, type ValueCounts, valueCountsOf } from "./count-values.js";
 import { firstRecordsOf, firstRecordsSql } from "./just-before.js";
 import { countOf, distinctShare, storyOf, writerCountsOf, writersSql } from "./origin.js";
 import { matchPatternsSql, risenPatterns } from "./patterns.js";
 import { isOfWriter, type RankedValue, rankValues } from "./rank-values.js";
 import { sampleWindows } from "./sample-windows.js";
+import { comparedPeriod, type Target } from "./target.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
 /** The values that at least this share of the matches have are leading. */
@@ -29,27 +29,6 @@ const LEADING_SHARE = 0.5;
 /** An onset cannot precede a new value that this share of the matches have. It is moved by at most the given time. */
 const CAUSAL_SHARE = 0.9;
 const MAX_ONSET_SHIFT_MS = 10 * MINUTE_MS;
-
-export interface Target extends Selection {
-  /** An estimate of the number of matches in the window. */
-  readonly matches: number;
-  /** The same for all records. */
-  readonly records: number;
-  /** Set if the window is a rise. It is the window's start, or the first match. */
-  readonly onsetMs?: number | undefined;
-  /** The start of the logs. A value that occurs between then and the baseline period is not new. */
-  readonly startMs?: number | undefined;
-  /** The frequent values of the matches, if they have been sampled already. With an empty list, no values are compared. */
-  readonly candidates?: readonly Candidates[] | undefined;
-  /** The only values of `_file` that can have matches. The default is all files. */
-  readonly files?: readonly string[] | undefined;
-  /** Values by which the matches were narrowed, so that all earlier matches have them too. */
-  readonly narrowedTo?: readonly string[] | undefined;
-  readonly baseline?: Baseline | undefined;
-  /** Which chain to seek, if any. */
-  readonly outbreak?: Outbreak | undefined;
-  readonly healthy?: HealthyLogs | undefined;
-}
 
 export interface WindowComparison extends Story {
   readonly window: TimeWindow;

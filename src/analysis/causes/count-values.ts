@@ -10,23 +10,12 @@ import type { Ask } from "../run-named.js";
 import type { FieldValue } from "../series/dimensions.js";
 import type { Candidates } from "../series/sample-values.js";
 import { windowSql } from "../series/time-windows.js";
-import type { TimeWindow } from "../series/why-model.js";
+import { comparedPeriod, type Selection } from "./target.js";
 
 /** The combinations of values that a query can have, unless its dimensions are correlated. */
 const MAX_COMBINATIONS = 2000;
 /** Correlated dimensions share one query, up to these limits. */
 const MAX_CORRELATED = { dimensions: 24, groups: 20_000 };
-
-/** The matches in a window. */
-export interface Selection {
-  readonly condition: string;
-  readonly window: TimeWindow;
-  /** The start of the baseline period, which ends with the start of the window. */
-  readonly baselineMs: number;
-}
-
-/** Returns the baseline period and the window together. */
-export const comparedPeriod = ({ window, baselineMs }: Selection): TimeWindow => ({ ...window, fromMs: baselineMs });
 
 /** Each pair counts the baseline period and the window. */
 export interface Counts {

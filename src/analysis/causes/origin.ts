@@ -11,8 +11,8 @@ import { fraction, sum, totalCount } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
 import type { Finding, FirstRecord, Story } from "../series/why-model.js";
-import type { Selection } from "./count-values.js";
 import { isDominantClient, MIN_OTHERS, SATURATED } from "./rank-values.js";
+import type { Selection } from "./target.js";
 
 /** Counts the records of each writer: before the window and in it, by whether they match, and by whether they only record a request. */
 export const writersSql = ({ condition, window, baselineMs }: Selection, services: Services): string =>

@@ -14,8 +14,8 @@ import { THROWN_KEY_SQL } from "../series/thrown-key.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf, textOf } from "../series/timeline.js";
 import type { PatternFinding, TimeWindow } from "../series/why-model.js";
-import type { Selection } from "./count-values.js";
 import { JUST_BEFORE_MS } from "./just-before.js";
+import type { Selection } from "./target.js";
 
 const MAX_ROWS = 2000;
 const MAX_PATTERNS = 5;

@@ -9,8 +9,8 @@ import {
   type ValueStratum,
 } from "../series/sample-values.js";
 import { fraction } from "../series/statistics.js";
-import type { Target } from "./compare-window.js";
 import { MIN_GAP, SATURATED } from "./rank-values.js";
+import type { Target } from "./target.js";
 
 const OTHERS_SAMPLE_SIZE = 900;
 /** With fewer other records in the sample, a field is always counted. */

@@ -3,7 +3,7 @@
 import type { ResultTable } from "../../job/result.js";
 import type { SilentOrigin } from "../anomaly/silence.js";
 import type { UndatedLine } from "../calls/undated-lines.js";
-import type { Target } from "../causes/compare-window.js";
+import type { Target } from "../causes/target.js";
 import type { Reader } from "../chain/spans.js";
 import type { Counted } from "../failures/count-failures.js";
 import type { ErrorKind } from "../failures/error-kinds.js";

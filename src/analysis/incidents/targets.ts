@@ -1,8 +1,9 @@
 /** Chooses the records and the periods with which an incident is compared. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { LOOK_BACK_MS, type Target } from "../causes/compare-window.js";
+import { LOOK_BACK_MS } from "../causes/compare-window.js";
 import { firstRecordsOf, firstRecordsSql, type JustBefore } from "../causes/just-before.js";
+import type { Target } from "../causes/target.js";
 import { countIn } from "../series/time-windows.js";
 import { type Grid, indexAt } from "../series/timeline.js";
 import type { Outage, Survey } from "./detector.js";

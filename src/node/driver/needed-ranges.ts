@@ -1,8 +1,7 @@
 /** Narrows the ranges of a span to the parts that seeking and the filter leave. */
 
-import { adaptiveFormat } from "../../engine/front/formats.js";
 import type { MapPlan } from "../../engine/plan.js";
-import { matchingRanges } from "../../engine/plan-ranges.js";
+import { joinsLines, matchingRanges } from "../../engine/plan-ranges.js";
 import { bytesOf, intersect, union } from "../../job/byte-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
@@ -14,11 +13,8 @@ import type { FileParts } from "./vertex-files.js";
 /** Smaller gaps between two ranges are read too, unless a range is cheap to enter. */
 const MIN_SKIPPED_BYTES = 4 * 2 ** 20;
 
-/** A range of an object or a kept log costs a request or a whole frame. Wrapped lines are joined from far before their range. */
-function isCheapToEnter({ locator, format }: ScanRange): boolean {
-  const { joins, traceJoin } = adaptiveFormat(format);
-  return locator.kind === "file" && (joins ?? traceJoin) === undefined;
-}
+/** A range of an object or a kept log costs a request or a whole frame. */
+const isCheapToEnter = ({ locator, format }: ScanRange): boolean => locator.kind === "file" && !joinsLines(format);
 
 /**
  * Returns undefined if the job must account for every line. The filter narrows only a scan of `records()`, because the
