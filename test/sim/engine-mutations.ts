@@ -170,7 +170,8 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
   "a node that does not decline another version": {
     saysAnyVersion: true,
     options: { otherVersions: 2, hasPrivateFiles: false, nodes: 6, newIssuers: 0 },
-    found: WRONG_VALUE,
+    // The node that would finish the job checks the version again, and fails it.
+    found: /ended FAILED: the job was planned by another version/,
     withinSeeds: 20,
   },
   "a cover that does not name what is missing": {
