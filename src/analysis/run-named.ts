@@ -30,22 +30,8 @@ export type Answers<Given> = Given extends string
         : { readonly [Name in keyof Given]: Answers<Given[Name]> };
 
 /** All queries must be aggregates over the same table, unless there is only one. Rethrows errors of `run`. */
-export async function runNamed<Given extends Queries>(run: RunQuery, queries: Given): Promise<Answers<Given>> {
-  const distinct = [...new Set(listQueries(queries))];
-  const [sql, ...also] = distinct;
-  const results = new Map<string | undefined, QueryAnswer>();
-  if (sql !== undefined) {
-    const result = await run({ sql, also });
-    const notes = definedOnly({ notes: result.notes });
-    results.set(sql, { table: result.table, groups: result.stats.groups, ...notes });
-    for (const [index, answer] of result.also.entries()) results.set(also[index], { ...answer, ...notes });
-  }
-  return mapQueries(queries, (query) => {
-    const answer = results.get(query);
-    assert(answer !== undefined, "the runner returns a result for each query");
-    return answer;
-  }) as Answers<Given>;
-}
+export const runNamed = <Given extends Queries>(run: RunQuery, queries: Given): Promise<Answers<Given>> =>
+  sharedScans(run)(queries);
 
 /** The records that some queries need. */
 export interface ScanScope extends TimeWindow {
@@ -68,7 +54,7 @@ export const limitsOf = ({ fromMs, untilMs, files }: ScanScope): Omit<AnalysisRe
 });
 
 /** A longer list of files would slow down the planning more than it saves. */
-const MAX_LISTED_FILES = 200;
+export const MAX_LISTED_FILES = 200;
 
 /** Returns a condition with which the nodes of a cluster skip the other files, if the list is short. */
 export const filesSql = (scope: ScanScope | undefined): string | undefined =>
@@ -76,7 +62,7 @@ export const filesSql = (scope: ScanScope | undefined): string | undefined =>
     ? `_file IN (${scope.files.map(sqlString).join(", ")})`
     : undefined;
 
-/** Answers aggregate queries. The scan covers at least the `window`, so the SQL must test the time and the file too. */
+/** Answers aggregate queries. The scan covers at least the `window`, so a count must test the time and the file too. */
 export type Ask = <Given extends Queries>(queries: Given, window?: ScanScope) => Promise<Answers<Given>>;
 
 /** Queries get a scan of their own if the others need hours and this many times their period, so that their fields are not parsed for the rest. */
@@ -118,14 +104,18 @@ async function scanAll(run: RunQuery, requests: readonly Request[]): Promise<Rea
   const isNarrow = (request: Request): boolean =>
     lengthOf(request) > 0 && longestMs > Math.max(2 * HOUR_MS, NARROW_FACTOR * lengthOf(request));
   const answers = new Map<Request, QueryAnswer>();
-  for (const alike of groupsOf(requests, isNarrow)) {
-    for (let start = 0; start < alike.length; start += MAX_QUERIES) {
-      const part = alike.slice(start, start + MAX_QUERIES);
+  for (const group of groupsOf(requests, isNarrow)) {
+    for (let start = 0; start < group.length; start += MAX_QUERIES) {
+      const part = group.slice(start, start + MAX_QUERIES);
       const windows = part.map(({ window }) => window);
       const limits = windows.every((window) => window !== undefined) && limitsOf(scopeOfAll(windows));
-      const named = new Map(part.map((request) => [request, request.sql]));
-      for (const [request, answer] of await runNamed((query) => run({ ...query, ...limits }), named))
-        answers.set(request, answer);
+      const [sql = "", ...also] = new Set(part.map((request) => request.sql));
+      const { table, stats, notes, ...result } = await run({ sql, also, ...limits });
+      for (const request of part) {
+        const answer = request.sql === sql ? { table, groups: stats.groups } : result.also[also.indexOf(request.sql)];
+        assert(answer !== undefined, "the runner returns a result for each query");
+        answers.set(request, { ...answer, ...definedOnly({ notes }) });
+      }
     }
   }
   return answers;

@@ -8,6 +8,7 @@ import type { FilePod } from "../job/pods.js";
 import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
 import { adaptiveFormat } from "./formats/definitions/adaptive-formats.js";
+import { directiveOf } from "./formats/definitions/changing-format.js";
 import { MAX_PARTIAL_BYTES } from "./formats/lines/nul-runs.js";
 import type { CallExpression, Expression } from "./plan.js";
 
@@ -40,12 +41,14 @@ export interface ScannedFile extends FileOrigin {
   readonly clauses?: readonly string[] | undefined;
 }
 
+type FilePart = FileOrigin & Pick<ScannedFile, "format"> & ByteRange;
+
 const END = Number.POSITIVE_INFINITY;
 const EVERYTHING: readonly ByteRange[] = [{ start: 0, end: END }];
 /** Ranges start at a page, so that the first one includes a byte order mark. */
 const PAGE_BYTES = 4096;
 
-/** A read of its own costs more than skipping a smaller gap saves. */
+/** Reading a smaller gap is cheaper than skipping it. */
 const MIN_GAP_BYTES = 64 * 1024;
 
 /** Whether a scan may join lines that have a header each. It then starts to read far before its range. */
@@ -55,13 +58,13 @@ export function joinsLines(format: string): boolean {
 }
 
 /** Returns sorted, disjoint ranges. Every record of the given range that passes the filter starts in one of them. */
-export function matchingRanges(filter: Expression | null, origin: FileOrigin & ByteRange): readonly ByteRange[] {
+export function matchingRanges(filter: Expression | null, origin: FilePart): readonly ByteRange[] {
   if (filter?.kind !== "call") return EVERYTHING;
   if (origin.bundled !== undefined) {
-    const { bundled, nodeName } = origin;
+    const { bundled, ...file } = origin;
     // No file has this name, so a filter that it passes selects no files by name.
     const mayMatch = (fileName: string): boolean =>
-      matchingRanges(filter, { fileName, nodeName, start: 0, end: END }).length > 0;
+      matchingRanges(filter, { ...file, fileName, start: 0, end: END }).length > 0;
     return mayMatch("") ? EVERYTHING : union(bundled.filter(({ fileName }) => mayMatch(fileName)));
   }
   if (filter.function !== "and" && filter.function !== "or") return rangesOfComparison(filter, origin);
@@ -69,39 +72,52 @@ export function matchingRanges(filter: Expression | null, origin: FileOrigin & B
   return filter.function === "and" ? operands.reduce(intersect) : union(operands.flat());
 }
 
-function rangesOfComparison(call: CallExpression, origin: FileOrigin & ByteRange): readonly ByteRange[] {
+function rangesOfComparison(call: CallExpression, origin: FilePart): readonly ByteRange[] {
   const [column, constant] = call.arguments;
+  if (call.function === "ne") return isFileListed({ ...call, function: "eq" }, origin) ? [] : EVERYTHING;
+  if (call.function === "not") return column?.kind === "call" && isFileListed(column, origin) ? [] : EVERYTHING;
   if (constant?.kind !== "literal" || constant.value === null) return EVERYTHING;
+  if (column?.kind === "field" && ["eq", "in"].includes(call.function) && ["_file", "_node"].includes(column.name)) {
+    const value = column.name === "_file" ? origin.fileName : origin.nodeName;
+    const mayEqual = (other: Expression): boolean => other.kind !== "literal" || other.value === value;
+    return call.arguments.slice(1).some(mayEqual) ? EVERYTHING : [];
+  }
+  // A skipped line could change the columns of the lines after it.
+  if (directiveOf(origin.format) !== undefined) return EVERYTHING;
   if (column?.kind === "call" && column.function === "mod" && call.function === "lt")
     return periodicRanges(column, integerOf(constant), origin);
-  if (column?.kind !== "field") return EVERYTHING;
-  if ((call.function === "eq" || call.function === "in") && (column.name === "_file" || column.name === "_node")) {
-    const value = column.name === "_file" ? origin.fileName : origin.nodeName;
-    const mayEqual = (other: Expression, index: number): boolean =>
-      index > 0 && (other.kind !== "literal" || other.value === value);
-    return call.arguments.some(mayEqual) ? EVERYTHING : [];
-  }
   const offset = integerOf(constant);
-  if (column.name !== RECORD_OFFSET || offset === undefined) return EVERYTHING;
+  if (!isOffset(column) || offset === undefined) return EVERYTHING;
   const start = ["eq", "ge", "gt"].includes(call.function) ? readingStartOf(offset) : 0;
   return [{ start, end: ["eq", "le", "lt"].includes(call.function) ? offset + 1 : END }];
 }
 
-/** Returns the blocks of `_offset % period < length`. The first argument is the remainder. */
+/** Returns the blocks of `_offset % period < length`. The call is `_offset % period`. */
 function periodicRanges(
   { arguments: [column, divisor] }: CallExpression,
   length: number | undefined,
   { start, end }: ByteRange,
 ): readonly ByteRange[] {
   const period = integerOf(divisor);
-  if (column?.kind !== "field" || column.name !== RECORD_OFFSET || period === undefined || length === undefined)
-    return EVERYTHING;
+  if (!isOffset(column) || period === undefined || length === undefined) return EVERYTHING;
   if (length <= 0 || period - length < MIN_GAP_BYTES || end === END) return EVERYTHING;
   const blocks: ByteRange[] = [];
   for (let offset = start - (start % period); readingStartOf(offset) < end; offset += period)
     blocks.push({ start: readingStartOf(offset), end: offset + length });
   return blocks;
 }
+
+/** Whether a condition is `_file = …` or `_file IN (…)`, and holds for the file. */
+const isFileListed = (
+  { function: test, arguments: [column, ...names] }: CallExpression,
+  { fileName }: FileOrigin,
+): boolean =>
+  ["eq", "in"].includes(test) &&
+  column?.kind === "field" &&
+  column.name === "_file" &&
+  names.some((name) => name.kind === "literal" && name.value === fileName);
+
+const isOffset = (column: Expression | undefined): boolean => column?.kind === "field" && column.name === RECORD_OFFSET;
 
 const integerOf = (expression: Expression | undefined): number | undefined =>
   expression?.kind === "literal" && expression.type === "i64" && expression.value !== null

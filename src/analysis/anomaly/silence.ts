@@ -4,11 +4,11 @@ import { dirname } from "node:path";
 import { groupBy } from "../../base/group-by.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import { sqlString } from "../../base/sql-text.js";
-import { MINUTE_MS, msOf } from "../../base/time-units.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { Spread } from "../series/baseline.js";
 import { type Buckets, bucketsOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
-import { MAX_PARTS, type SilenceScope } from "../series/origins-query.js";
+import { MAX_PARTS, type Part, type SilenceScope } from "../series/origins-query.js";
 import { fraction, sum } from "../series/statistics.js";
 import { countsOf, rowsByBucket } from "../series/timeline.js";
 import { findAnomalies } from "./detector.js";
@@ -32,14 +32,6 @@ export interface SilentOrigin {
   readonly histogram: Pick<Buckets, "startMs" | "stepMs"> & { readonly matches: readonly number[] };
 }
 
-/** The records of one host in one file. */
-interface Part extends LogSpan {
-  readonly file: string;
-  readonly node: string | null;
-  readonly host: string | null;
-  readonly records: number;
-}
-
 interface Origin extends LogSpan, Pick<SilentOrigin, "field" | "value" | "machine"> {
   readonly parts: readonly Part[];
   readonly records: number;
@@ -60,9 +52,10 @@ export interface SilenceCheck {
   silentIn(table: ResultTable): readonly SilentOrigin[];
 }
 
-/** Takes the result of `originsQuery`. Returns undefined if no origin ended early. */
-export function silenceCheck(origins: ResultTable, scope: SilenceScope): SilenceCheck | undefined {
-  const suspects = suspectsOf(partsOf(origins), scope).slice(0, MAX_SUSPECTS);
+/** Returns undefined if no origin ended early. */
+export function silenceCheck(origins: readonly Part[], scope: SilenceScope): SilenceCheck | undefined {
+  const parts = origins.length > MAX_PARTS ? [] : origins.filter(({ records }) => records > 0);
+  const suspects = suspectsOf(parts, scope).slice(0, MAX_SUSPECTS);
   if (suspects.length === 0) return undefined;
   const buckets = bucketsOf(scope);
   const { startMs, stepMs } = buckets;
@@ -89,20 +82,6 @@ export function silenceCheck(origins: ResultTable, scope: SilenceScope): Silence
     sql: `SELECT ${buckets.sql}, count(*), ${aggregates} FROM ${scope.table ?? "logs"} ${where} GROUP BY 1`,
     silentIn,
   };
-}
-
-function partsOf({ rows }: ResultTable): readonly Part[] {
-  if (rows.length > MAX_PARTS) return [];
-  return rows
-    .map(([file, node, host, records, first, last]) => ({
-      file: String(file),
-      node: node ? String(node) : null,
-      host: host ? String(host) : null,
-      records: Number(records),
-      firstMs: msOf(first),
-      lastMs: msOf(last),
-    }))
-    .filter(({ records }) => records > 0);
 }
 
 /** Returns the origins of each kind, broadest first. */

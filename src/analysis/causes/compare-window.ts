@@ -9,7 +9,7 @@ import { hasSpans, type Reader } from "../chain/spans.js";
 import { valueSql } from "../series/dimensions.js";
 import { isIdentity } from "../series/identity.js";
 import type { Candidates } from "../series/sample-values.js";
-import { sum } from "../series/statistics.js";
+import { sum, totalCount } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
 import type { Finding, FirstRecord, PatternFinding, Story, TimeWindow } from "../series/why-model.js";
@@ -19,7 +19,7 @@ import { crossTables, type ValueCounts, valueCountsOf } from "./count-values.js"
 import { firstRecordsOf, firstRecordsSql } from "./just-before.js";
 import { countOf, distinctShare, storyOf, writerCountsOf, writersSql } from "./origin.js";
 import { matchPatternsSql, risenPatterns } from "./patterns.js";
-import { isOfWriter, type RankedValue, rankValues } from "./rank-values.js";
+import { type Comparison, compare, isOfWriter, type RankedValue, rankValues } from "./rank-values.js";
 import { sampleWindows } from "./sample-windows.js";
 import { comparedPeriod, type Target } from "./target.js";
 
@@ -30,7 +30,8 @@ const LEADING_SHARE = 0.5;
 const CAUSAL_SHARE = 0.9;
 const MAX_ONSET_SHIFT_MS = 10 * MINUTE_MS;
 
-export interface WindowComparison extends Story {
+export interface WindowComparison extends Story, Pick<Chain, "restarted" | "unrelated"> {
+  readonly isTraced: boolean;
   readonly window: TimeWindow;
   readonly onsetMs: number;
   readonly matches: number;
@@ -40,10 +41,6 @@ export interface WindowComparison extends Story {
   readonly patterns: readonly PatternFinding[];
   readonly notDifferent: readonly string[];
   readonly justBefore: readonly FirstRecord[];
-  /** As in {@link Chain}. */
-  readonly restarted: string | undefined;
-  readonly isTraced: boolean;
-  readonly unrelated: Chain["unrelated"];
   /** The fraction of the matches that remains if each request counts once, in the baseline period and in the window. */
   readonly distinct: readonly [before: number, now: number];
 }
@@ -95,12 +92,13 @@ async function countValues(reader: Reader, target: Target) {
   const [answers, tables] = await readCounts(reader, target);
   const writers = writerCountsOf(answers.writers.table.rows, reader.services);
   const earliest = (some: typeof writers) => some.reduce((ms, one) => Math.min(ms, one.firstMs), window.untilMs);
-  const [firstMs, matches] = [earliest(writers), countOf(writers, (one) => one.isMatch && one.isInWindow)];
-  const firstMatchMs = earliest(writers.filter((one) => one.isMatch && one.isInWindow));
+  const matching = writers.filter((one) => one.isMatch && one.isInWindow);
+  const [firstMs, firstMatchMs, matches] = [earliest(writers), earliest(matching), totalCount(matching)];
   const counts = countedOf(target).flatMap((candidates) => valueCountsOf(candidates, tables));
-  const enriched = rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo });
-  const ranked = (await withoutBystanders(reader.ask, target, enriched, tables)).filter((one) => !isOfWriter(one));
-  const notDifferent = fieldsWithout(enriched, counts, target);
+  const comparison = { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo };
+  const kept = await withoutBystanders(reader.ask, target, rankValues(counts, comparison), tables);
+  const ranked = kept.filter((one) => !isOfWriter(one));
+  const notDifferent = fieldsWithout(counts, comparison, target);
   return { answers, writers, matches, firstMs, firstMatchMs, ranked, notDifferent };
 }
 
@@ -132,7 +130,6 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, fo
   });
   const story = storyOf({ chain, change, findings: ranked.map(findingOf), writers }, services);
   const notDifferent = counted.notDifferent.filter((field) => field !== story.findings[0]?.field);
-  const { restarted, unrelated, isTraced = false } = chain;
   return {
     window: target.window,
     onsetMs,
@@ -142,9 +139,9 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, fo
     patterns,
     notDifferent,
     justBefore,
-    restarted,
-    isTraced,
-    unrelated,
+    restarted: chain.restarted,
+    isTraced: chain.isTraced ?? false,
+    unrelated: chain.unrelated,
     distinct: [distinctShare(writers, false), distinctShare(writers, true)],
   };
 }
@@ -166,13 +163,14 @@ function onsetOf({ onsetMs, window }: Target, leading: readonly RankedValue[]): 
   return earliestMs > onsetMs && earliestMs <= onsetMs + MAX_ONSET_SHIFT_MS ? earliestMs : onsetMs;
 }
 
-/** Returns the fields that could have had a finding, and have none. */
-function fieldsWithout(enriched: readonly RankedValue[], counts: readonly ValueCounts[], target: Target): string[] {
+/** Returns the fields that could have set the matches apart, and do not. */
+function fieldsWithout(counts: readonly ValueCounts[], comparison: Comparison, target: Target): string[] {
+  const different = counts.filter((one) => compare(one, comparison) !== undefined);
   const varied = counts.filter(({ withField, others }) => sum(others) < sum(withField.others));
   const fields = (target.candidates ?? [])
     .filter(({ dimension, isAlike }) => isAlike || varied.some((one) => one.dimension === dimension))
     .flatMap(({ dimension }) => (isIdentity(dimension) || dimension.field === "text" ? [] : dimension.field));
-  return [...new Set(fields)].filter((name) => !enriched.some((one) => one.counts.dimension.field === name));
+  return [...new Set(fields)].filter((name) => !different.some((one) => one.dimension.field === name));
 }
 
 function findingOf({ counts, share, baselineShare, baseline, matches, isNew }: RankedValue): Finding {

@@ -110,7 +110,7 @@ export function isEnriched(proportion: Proportion, baseline: Proportion): boolea
   return hasHighOdds && share - other >= MIN_GAP && proportionEvidence(proportion, baseline) >= MIN_EVIDENCE;
 }
 
-function compare(counts: ValueCounts, comparison: Comparison): RankedValue | undefined {
+export function compare(counts: ValueCounts, comparison: Comparison): RankedValue | undefined {
   const { fromMs, firstMs } = comparison;
   const proportion = (kinds: readonly (keyof Counts)[], period: 0 | 1): Proportion => {
     const total = (source: Counts): number => sum(kinds.map((kind) => source[kind][period]));

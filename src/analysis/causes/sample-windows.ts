@@ -13,8 +13,8 @@ import { MIN_GAP, SATURATED } from "./rank-values.js";
 import type { Target } from "./target.js";
 
 const OTHERS_SAMPLE_SIZE = 900;
-/** With fewer other records in the sample, a field is always counted. */
-const MIN_OTHERS = 90;
+/** A field that fewer records of a sample have is always counted. */
+const MIN_RECORDS = 90;
 /** The margin of the tests, in standard errors. */
 const SIGMAS = 2;
 
@@ -43,7 +43,7 @@ export async function sampleWindows(
       if (matches === undefined || others === undefined) return target;
       const candidates = matches.candidates.map((one) => ({
         ...one,
-        isAlike: target.baseline === undefined && isAlike(one, matches, others),
+        isAlike: target.baseline === undefined && isAlike(one, matches, others, target.matches <= SAMPLE_SIZE),
       }));
       return { ...target, candidates };
     }),
@@ -52,7 +52,7 @@ export async function sampleWindows(
 }
 
 /** Whether no value is more frequent among the matches than among the other records. */
-function isAlike({ dimension, values }: Candidates, matches: Sample, others: Sample): boolean {
+function isAlike({ dimension, values }: Candidates, matches: Sample, others: Sample, hasAllMatches: boolean): boolean {
   const shareIn = ({ columns }: Sample, value: string) => {
     const all = columns.get(dimension.sql) ?? [];
     const share = fraction(all.filter((one) => one.value === value).length, all.length);
@@ -61,7 +61,8 @@ function isAlike({ dimension, values }: Candidates, matches: Sample, others: Sam
   return values.every((value) => {
     const [own, other] = [shareIn(matches, value), shareIn(others, value)];
     const margin = SIGMAS * Math.sqrt(own.variance + other.variance);
+    if (other.size < MIN_RECORDS || (own.size < MIN_RECORDS && !hasAllMatches)) return false;
     // A value that nearly all records have may be new, and is then compared with the past.
-    return other.size >= MIN_OTHERS && other.share + margin < SATURATED && own.share - other.share + margin < MIN_GAP;
+    return other.share + margin < SATURATED && own.share - other.share + margin < MIN_GAP;
   });
 }

@@ -40,7 +40,7 @@ export interface Survey extends Counted, Reader, DetectOptions {
   readonly errorRises: readonly SignalGroup[];
   readonly slowRises: readonly Signal[];
   /** The comparisons that the second scan has run. */
-  readonly foreseen?: readonly Target[];
+  readonly prefetched?: readonly Target[];
 }
 
 /** A machine or log that is silent, or was. */

@@ -42,21 +42,25 @@ export function recentStrata({ measures, timeline, recent }: Survey): readonly V
 }
 
 /** The values to count. Durations are counted for the dimensions in `ofRequests`. */
-type Counted = Readonly<Record<"candidates" | "ofRequests", readonly Candidates[]>>;
+type WantedValues = Readonly<Record<"candidates" | "ofRequests", readonly Candidates[]>>;
 
 /**
  * Returns the survey with the series of the values. A steady flood of matches is first screened in a sample. They are all counted only
  * if that shows a rise.
  */
-export async function examineValues(survey: Survey, counted: Counted): Promise<Survey> {
+export async function examineValues(survey: Survey, wanted: WantedValues): Promise<Survey> {
   const { timeline, recent, errorTotals } = survey;
   const matchStride = errorTotals.length > 0 ? 1 : strideFor(timeline.matches, recent, MAX_SCREENED_MATCHES);
-  const screened = await withValues(survey, counted, matchStride);
-  return matchStride > 1 && screened.errorRises.length > 0 ? await withValues(survey, counted, 1) : screened;
+  const screened = await withValues(survey, wanted, matchStride);
+  return matchStride > 1 && screened.errorRises.length > 0 ? await withValues(survey, wanted, 1) : screened;
 }
 
 /** Counts one in `matchStride` of the matches. */
-async function withValues(survey: Survey, { candidates, ofRequests }: Counted, matchStride: number): Promise<Survey> {
+async function withValues(
+  survey: Survey,
+  { candidates, ofRequests }: WantedValues,
+  matchStride: number,
+): Promise<Survey> {
   const { measures, timeline, recent, services, kinds, errorTotals, healthy } = survey;
   const hasFailures = timeline.kinds !== undefined || (measures.matchesErrors === true && errorTotals.length > 0);
   const checksCallees = hasFailures && !healthy && !timeline.gaps?.length;

@@ -23,7 +23,7 @@ import { type Explained, isSameIncident, withoutMinorRises } from "./one-headlin
 import type { Signal, SignalGroup } from "./signals.js";
 import { splitSurge } from "./split-surge.js";
 import { conditionOf, type Surge, surgesOf } from "./surges.js";
-import { beforeOutage, foreseenTargets, preferForeseen, targetOf } from "./targets.js";
+import { beforeOutage, preferPrefetched, targetOf, targetsToPrefetch } from "./targets.js";
 
 /** Faster requests are slow only if a user asks about slowness. Logs round such durations too coarsely. */
 export const MIN_SLOW_MS = 8;
@@ -68,7 +68,7 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
   if (![...outages, ...[...errors, ...slow].flat().map(({ rise }) => rise)].some(isListed)) return { found: [], blips };
   const explainKind = async (groups: readonly SignalGroup[]): Promise<readonly Explained[]> => {
     const surges = await lastingSurges(groups, survey, blips);
-    const targets = surges.map((surge) => preferForeseen(targetOf(surge, surges, survey), survey));
+    const targets = surges.map((surge) => preferPrefetched(targetOf(surge, surges, survey), survey));
     const comparisons = await compareWindows(survey, options.omitsCauses ? [] : targets);
     return surges.map((surge, index) => ({ surge, comparison: comparisons[index] }));
   };
@@ -125,7 +125,7 @@ const isSlowedBy = (slow: Explained, errors: Explained): boolean =>
   (errors.surge.rise.isOngoing || !slow.surge.rise.isOngoing) &&
   isSameIncident(slow, errors);
 
-/** Counts the single values. The same scan runs the comparisons of the incidents that the totals already show. */
+/** Samples and counts the single values. The same scan prefetches the comparisons of the incidents that the totals already show. */
 async function secondScan(first: Survey, isListed: (rise: Rise) => boolean): Promise<Survey> {
   const { examinesValues, errorTotals, slowRises, timeline } = first;
   if (examinesValues === "never" || (examinesValues === "after-rise" && errorTotals.length + slowRises.length === 0))
@@ -134,17 +134,17 @@ async function secondScan(first: Survey, isListed: (rise: Rise) => boolean): Pro
   const { errors, slow } = hasRise ? await detectIncidents(first) : { errors: [], slow: [] };
   const surges = await lastingSurges(withoutMinorRises(errors, timeline), first, []);
   const strata = recentStrata(first);
-  const { targets, more } = await sampleWindows(first, foreseenTargets(surges, first), strata);
+  const { targets, more } = await sampleWindows(first, targetsToPrefetch(surges, first), strata);
   const ofTotals = targets.filter((_, index) => surges[index]?.values.length === 0);
   const candidates = unionOf([...ofTotals, ...more].map((one) => one.candidates ?? []));
   const ofRequests = more.find((_, index) => strata[index]?.wanted === "rare")?.candidates ?? [];
   const [survey] = await Promise.all([
     examineValues(first, { candidates, ofRequests }),
     ...targets.map((target) => prefetchWindow(first, target)),
-    // Traced requests need a scan of their own.
+    // Prefetches the test for blips, unless traces need a scan of their own.
     first.spans.span === undefined && lastingSurges(slow, first, []),
   ]);
-  return { ...survey, foreseen: targets };
+  return { ...survey, prefetched: targets };
 }
 
 /** Adds the other surges to `blips`. A blip must not narrow a concurrent surge, so the rest are then outlined again. */

@@ -1,7 +1,6 @@
 /** When each instance of a service logged, according to the first scan. */
 
 import { groupsOf } from "../../base/group-by.js";
-import { msOf } from "../../base/time-units.js";
 import type { Callee } from "../calls/topology.js";
 import type { LogSpan } from "../series/buckets.js";
 import { sum } from "../series/statistics.js";
@@ -17,10 +16,9 @@ export interface Instance extends Callee, LogSpan {
 }
 
 export function instancesOf({ timeline, services }: Survey): readonly Instance[] {
-  const parts = timeline.origins.rows.flatMap((row) => {
-    const [writer, [records, first, last]] = [services.writerOf(row.slice(0, 2)), row.slice(3)];
-    const span = { records: Number(records), firstMs: msOf(first), lastMs: msOf(last) };
-    return span.records > 0 ? { service: writer.service, instance: services.instanceOf(writer), ...span } : [];
+  const parts = timeline.origins.flatMap((part) => {
+    const writer = services.writerOf([part.file, part.node]);
+    return part.records > 0 ? { ...part, service: writer.service, instance: services.instanceOf(writer) } : [];
   });
   return groupsOf(parts, ({ service, instance }) => `${service}\n${instance}`).map((own) => ({
     ...own[0],

@@ -160,10 +160,9 @@ function isSustained({ minCount }: NewError, matches: readonly number[], timelin
 /** Logs are retained for different times, so an error is new only relative to the start of its own log. */
 function logStarts({ origins, startMs }: Timeline, services: Services): (kind: ErrorKind) => number {
   const starts = new Map<string, number>();
-  for (const row of origins.rows.filter(([, , , records]) => Number(records) > 0)) {
-    const { service, path } = services.writerOf(row.slice(0, 2));
-    const key = `${service} ${stemOf(path)}`;
-    starts.set(key, Math.min(msOf(row[4]), starts.get(key) ?? Number.POSITIVE_INFINITY));
+  for (const { file, node, firstMs } of origins.filter(({ records }) => records > 0)) {
+    const key = `${services.writerOf([file, node]).service} ${stemOf(file)}`;
+    starts.set(key, Math.min(firstMs, starts.get(key) ?? Number.POSITIVE_INFINITY));
   }
   return (kind) => {
     const ownMs = starts.get(`${services.nameOf(kind)} ${stemOf(kind.path)}`) ?? kind.firstMs;

@@ -44,12 +44,12 @@ export function surgesOf(groups: readonly SignalGroup[], grid: Grid): readonly S
     const { group, total, leads, start, window } = own;
     const others = all.filter((other) => other !== own && overlaps(window, other.window));
     const isAlone = others.length === 0;
-    // A far smaller incident hardly changes the total.
+    // A far smaller incident hardly changes the onset of the total.
     const rivals = others.filter((one) => excessMatches(start.rise) < DOMINANT * excessMatches(one.start.rise));
     const isBroad =
       leads.length === 0 || (total !== undefined && rivals.every((one) => one.start.rise.fromMs > start.rise.fromMs));
     const sources = isBroad ? [total ?? start] : leads;
-    const excluded = isBroad ? rivals.flatMap((other) => other.leads) : [];
+    const excluded = isBroad ? others.flatMap((other) => other.leads) : [];
     const countAt = (signals: readonly Signal[], index: number): number =>
       sum(signals.map((one) => one.matches[index] ?? 0));
     // Slow requests are counted at different thresholds, which cannot be subtracted.

@@ -10,9 +10,9 @@ import type { Outage, Survey } from "./detector.js";
 import { outbreakOf } from "./outbreaks.js";
 import { comparedWindow, conditionOf, filesOfSurge, type Surge } from "./surges.js";
 
-/** A foreseen window serves an incident if each has this share of the other's matches. */
+/** A prefetched window serves an incident if each has this share of the other's matches. */
 const SAME_SHARE = 0.9;
-/** A new kind of error moves a foreseen onset by at most this many buckets, if it has this share of the matches. */
+/** A new kind of error moves a prefetched onset by at most this many buckets, if it has this share of the matches. */
 const MAX_LEAD_BUCKETS = 3;
 const MIN_LEADING_SHARE = 0.1;
 
@@ -39,7 +39,7 @@ export function targetOf(surge: Surge, all: readonly Surge[], survey: Survey): T
 }
 
 /** Takes the surges that the totals show. A new kind of error often begins just before its total rises, and then marks the onset. */
-export function foreseenTargets(surges: readonly Surge[], survey: Survey): readonly Target[] {
+export function targetsToPrefetch(surges: readonly Surge[], survey: Survey): readonly Target[] {
   const { kinds, timeline } = survey;
   const earlier = surges.map(({ rise, ...surge }) => {
     const leading = kinds.find(
@@ -52,9 +52,9 @@ export function foreseenTargets(surges: readonly Surge[], survey: Survey): reado
   return earlier.map((surge) => targetOf(surge, earlier, survey));
 }
 
-/** A single value can place the edges of a rise a little differently than the total does. That is not worth another scan. */
-export function preferForeseen(target: Target, { foreseen = [], timeline }: Survey): Target {
-  const known = foreseen.find(
+/** Returns the prefetched target with about the same window, if there is one. A slightly different edge is not worth another scan. */
+export function preferPrefetched(target: Target, { prefetched = [], timeline }: Survey): Target {
+  const known = prefetched.find(
     ({ condition, window, matches, outbreak }) =>
       condition === target.condition &&
       outbreak?.where === target.outbreak?.where &&

@@ -3,6 +3,7 @@
 import { sqlBucket } from "../../base/sql-text.js";
 import { DAY_MS, MINUTE_MS } from "../../base/time-units.js";
 import type { Spread } from "./baseline.js";
+import { sum } from "./statistics.js";
 
 /** The times of the first and last record, in milliseconds since 1970 UTC. */
 export interface LogSpan {
@@ -44,11 +45,8 @@ export function bucketsOf({ firstMs, lastMs }: LogSpan): Buckets {
 
 /** Adds up every `width` counts, such that one of the sums starts at the index `boundary`. Omits partial sums. */
 export function widened(counts: readonly number[], width: number, boundary: number): number[] {
-  const sums: number[] = [];
-  for (let start = boundary % width; start + width <= counts.length; start += width) {
-    sums.push(counts.slice(start, start + width).reduce((sum, count) => sum + count, 0));
-  }
-  return sums;
+  const whole = counts.slice(boundary % width);
+  return Array.from({ length: whole.length / width }, (_, at) => sum(whole.slice(at * width, (at + 1) * width)));
 }
 
 /** Returns a WHERE clause, or nothing. Each condition has its own lines, because it may end in a comment. */

@@ -11,6 +11,7 @@ import type { RunQuery } from "../run-query.js";
 import { columnDimensions, type Dimension, type FieldValue, type LogFile, textValuesOf } from "./dimensions.js";
 import { drawSamples, type Stratum } from "./draw-samples.js";
 import { IDENTITY_DIMENSIONS, isIdentity } from "./identity.js";
+import type { Part } from "./origins-query.js";
 import { textOf } from "./timeline.js";
 import type { WhyRequest } from "./why-model.js";
 
@@ -32,7 +33,7 @@ export interface Logs extends Pick<WhyRequest, "skipFields"> {
   /** Reads only the time range of the request. */
   readonly run: RunQuery;
   readonly columns: readonly ResultColumn[];
-  readonly files: readonly LogFile[];
+  readonly files: readonly (LogFile & Part)[];
 }
 
 export interface ValueStratum extends Stratum {
@@ -59,7 +60,7 @@ export async function sampleValues(logs: Logs, strata: readonly ValueStratum[]):
   const dimensions = [...IDENTITY_DIMENSIONS, ...columnDimensions(columns, files)].filter(
     (one) => isIdentity(one) || !skipFields.includes(one.field),
   );
-  const samples = await drawSamples(run, strata, [
+  const samples = await drawSamples(run, files, strata, [
     `left(_raw, ${MAX_TEXT})`,
     `left(_message, ${MAX_TEXT})`,
     ...dimensions.map(({ sql, ofPath }) => (ofPath === undefined ? sql : "_file")),

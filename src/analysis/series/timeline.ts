@@ -12,7 +12,7 @@ import { whereClause } from "./buckets.js";
 import { coarsened, DETAILED_MS, detailedBucketSql, MERGES, type Merge } from "./detailed-buckets.js";
 import type { Histogram } from "./find-onset.js";
 import { IDENTITY_SQL, SIGNATURE, thrownMessageSql } from "./identity.js";
-import { originsQuery, type RecordScope } from "./origins-query.js";
+import { originsQuery, type Part, partsOf, type RecordScope } from "./origins-query.js";
 import { sum } from "./statistics.js";
 import { THROWN_KEY_SQL } from "./thrown-key.js";
 import { undatedLinesSql } from "./undated-query.js";
@@ -83,8 +83,7 @@ export interface Timeline extends Grid, MatchSeries {
   readonly undated: number;
   readonly recordsWithLevel: number;
   readonly recordsWithErrorLevel: number;
-  /** The result of `originsQuery`. */
-  readonly origins: ResultTable;
+  readonly origins: readonly Part[];
   /**
    * Up to {@link MAX_KINDS} rows, oldest first: file, node, service, identity, count, first and last time, a message, that of
    * its exception, and the key of that exception. An identity has a row for each key.
@@ -182,7 +181,7 @@ export async function readTimeline(
       kinds: answers.wordKinds?.table.rows ?? [],
     },
     undated: undatedIn(buckets, 3) + undatedIn(words, 1),
-    origins: origins.table,
+    origins: partsOf(origins.table),
     kinds: kinds?.table.rows,
     tracedKinds: answers.tracedKinds?.table.rows,
     undatedLines: answers.undatedLines?.table,

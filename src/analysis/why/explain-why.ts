@@ -5,7 +5,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { containerIdOf, NAMES_SQL, namesOfRow } from "../../job/containers.js";
-import type { ResultColumn, ResultTable } from "../../job/result.js";
+import type { ResultColumn } from "../../job/result.js";
 import { compareWindows, LOOK_BACK_MS } from "../causes/compare-window.js";
 import {
   type Clock,
@@ -30,12 +30,12 @@ import type { RunQuery } from "../run-query.js";
 import type { LogFile } from "../series/dimensions.js";
 import { columnsOf, serviceFieldOf } from "../series/fields.js";
 import { findOnset } from "../series/find-onset.js";
-import { silenceLimitSentences } from "../series/origins-query.js";
+import { type Part, silenceLimitSentences } from "../series/origins-query.js";
 import { countText } from "../series/phrases.js";
 import type { Logs } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
-import { type Measures, type Timeline, textOf, withWords } from "../series/timeline.js";
+import { type Measures, type Timeline, withWords } from "../series/timeline.js";
 import type { Incident, TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
 import { blipSentences, kindLimitSentences, lowerLevelSentences, undecidedSentences } from "./caveats.js";
 import { type Glimpse, glimpseOf, readOverview } from "./overview.js";
@@ -76,12 +76,8 @@ async function countLogs(unbounded: RunQuery, request: Request): Promise<(Questi
   const { skipFields, sinceMs = 0, untilMs = Number.POSITIVE_INFINITY } = request;
   const start = { ...glimpse, timeMs: Math.min(untilMs, Math.max(sinceMs, glimpse.timeMs ?? 0)) };
   const question = await (request.slow ? askAboutSlowness : askAboutMatches)(run, columns, start, request);
-  return (
-    question && {
-      ...question,
-      logs: { run, columns, skipFields, files: await filesOf(question.timeline.origins, run) },
-    }
-  );
+  if (question === undefined) return undefined;
+  return { ...question, logs: { run, columns, skipFields, files: await filesOf(question.timeline.origins, run) } };
 }
 
 /** Returns the incidents that {@link explainWhy} lists, for a report or an alert. `optionsOf` may limit the effort. */
@@ -90,12 +86,10 @@ export async function listIncidents(
   request: Request,
   optionsOf: (timeline: Timeline) => IncidentOptions,
 ) {
-  const { logs, measures, timeline } = (await countLogs(run, request)) ?? {};
-  return (
-    logs &&
-    measures &&
-    timeline && { timeline, ...(await findIncidents(logs, measures, timeline, optionsOf(timeline))) }
-  );
+  const question = await countLogs(run, request);
+  if (question === undefined) return undefined;
+  const { logs, measures, timeline } = question;
+  return { timeline, ...(await findIncidents(logs, measures, timeline, optionsOf(timeline))) };
 }
 
 /** `isEarlier` is true if a later period has already been analyzed. */
@@ -143,9 +137,9 @@ const explainBefore = (run: RunQuery, request: Request, untilMs: number): Promis
     throw error;
   });
 
-/** Takes rows that start with `_file` and `_node`. Docker's logs need a query for the names of their containers. */
-export async function filesOf({ rows }: ResultTable, run: RunQuery): Promise<readonly LogFile[]> {
-  const files = rows.map(([path, node]) => ({ path: String(path), node: textOf(node) || null }));
+/** Docker's logs need a query for the names of their containers. */
+export async function filesOf(parts: readonly Part[], run: RunQuery): Promise<Logs["files"]> {
+  const files = parts.map((part) => ({ ...part, path: part.file }));
   if (!files.some(({ path }) => containerIdOf(path))) return files;
   const { table } = await run({ sql: `SELECT DISTINCT _file, ${NAMES_SQL} FROM records()` });
   const names = new Map(table.rows.map(([path, ...rest]) => [path, namesOfRow(rest)]));

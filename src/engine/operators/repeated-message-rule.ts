@@ -1,7 +1,6 @@
 /** The rule for the lines with which syslog replaces equal ones: `message repeated 5 times: [ Failed password]`. */
 
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
-import { isSyslog } from "../formats/definitions/mixed-formats.js";
 import type { Format } from "../formats/model/format.js";
 import { withParts } from "../functions/rewrite-expression.js";
 import type { Expression, MapPlan } from "../plan.js";
@@ -27,7 +26,9 @@ const QUOTED = callOf("regexp_extract", "string", MESSAGE, textOf(String.raw`tim
 /** Applies if a plan counts rows. A line matters if the filters of the plan and of a count accept it, or the message that it quotes. */
 export function repeatedMessageRules({ filter, aggregates }: MapPlan, format: Format): readonly NearMissRule[] {
   const counts = aggregates.filter((aggregate) => aggregate.function === "count");
-  if (!isSyslog(format) || counts.length === 0) return [];
+  // The JSON that rsyslog writes has these messages too.
+  if (format.isGeneral !== true || !format.fields.some(({ name }) => name === "facility") || counts.length === 0)
+    return [];
   const isMessage = (part: Expression): boolean =>
     part.kind === "field" && part.type === "string" && ["message", canonicalValue("_message")].includes(part.name);
   const acceptsEither = (test: Expression): Expression =>

@@ -58,21 +58,45 @@ test("A rise that a steady flood of errors hides is found, with exact figures", 
   ]);
 });
 
-test.each([
-  { name: "one large file", files: 1, readsBlocks: true },
-  { name: "files whose blocks all precede the records", files: 30, readsBlocks: false },
-])("A sample of $name has its size, and covers its period", async ({ files, readsBlocks }) => {
-  const logs = logsOf(1000, (second) =>
-    times(180, (at) => json(`pod-${at % files}`, second, "info", "served", { at })),
-  );
-  const window = { fromMs: msAt(880), untilMs: msAt(1000) };
-  const stratum = { condition: "true", window, records: 120 * 180, size: 600 };
-  const { value, bytes } = await measured(logs, (run) => drawSamples(run, [stratum], ["epoch_ms(_time)"]));
-  const timesMs = value[0].map(([ms]) => Number(ms));
-  expect(bytes).toHaveLength(readsBlocks ? 1 : 2);
-  expect(timesMs.length).toBeGreaterThan(450);
-  expect(Math.min(...timesMs)).toBeGreaterThanOrEqual(window.fromMs);
-  expect(Math.max(...timesMs) - Math.min(...timesMs)).toBeGreaterThan(80_000);
+test("A sample covers a failing machine whose log is too small for blocks", async () => {
+  const logs = logsOf(600, (second) => [
+    ...times(250, (at) =>
+      json("big", second, second >= 400 && at % 4 === 0 ? "error" : "info", "served", { zone: "a" }),
+    ),
+    ...times(8, () => json("small", second, second >= 400 ? "error" : "info", "served", { zone: "b" })),
+  ]);
+  const { value, bytes } = await measured(logs, (run) => explainWhy(run, {}));
+  expect(value.findings).toContainEqual(expect.objectContaining({ value: "small", matches: 1600 }));
+  expect(value.notDifferent).not.toContain("zone");
+  expect(bytes.reduce((sum, own) => sum + own) / Math.max(...bytes)).toBeLessThan(2.5);
+});
+
+test("A sample is drawn again if the blocks miss a burst", async () => {
+  const logs = logsOf(1000, (second) => times(60, () => json("api", second, "info", "served")));
+  const window = { fromMs: msAt(0), untilMs: msAt(1000) };
+  const part = { file: `${logs.inputs[0]}/api/out.log`, firstMs: window.fromMs, lastMs: window.untilMs, bytes: 4e6 };
+  const stratum = { condition: "_offset % 262144 > 200000", window, records: 14_000, size: 600 };
+  const { value, bytes } = await measured(logs, (run) => drawSamples(run, [part], [stratum], ["_offset"]));
+  expect(bytes).toHaveLength(2);
+  expect(bytes[0]).toBeLessThan(bytes[1] / 8);
+  expect(value[0].length).toBeGreaterThan(450);
+});
+
+test("The errors of a far smaller incident are not counted in a concurrent one", async () => {
+  const logs = logsOf(1800, (second) => [
+    ...times(3, (at) =>
+      json(
+        "api",
+        second,
+        second >= 1200 && at > 0 ? "error" : "info",
+        second >= 1200 && at > 0 ? "order was lost" : "served",
+      ),
+    ),
+    json("mailer", second, "info", "sent"),
+    second >= 720 && second % 12 === 0 && json("mailer", second, "error", "template missing"),
+  ]);
+  const { incidents } = await why(logs);
+  expect(incidents.map(({ window }) => window.matches).sort((a, b) => b - a)).toEqual([1200, 90]);
 });
 
 test("Shared scans remember their results, and divide more queries than a job can have", async () => {

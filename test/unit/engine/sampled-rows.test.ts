@@ -84,3 +84,27 @@ test.each(Object.entries(FORMATS))("Periodic blocks of %s have the rows of a who
     expect(blocks.counters.bytes < text.length / 4).toBe(name === "json" || name === "text");
   }
 });
+
+test("A condition on _offset does not skip the line that changes the columns of a W3C log", async () => {
+  const path = join(directory, "w3c.log");
+  const lines = (line) => `${line}\n`.repeat(20_000);
+  const first = `#Fields: date time cs-method cs-uri-stem sc-status\n${lines("2026-03-02 10:00:00 GET /a 200")}`;
+  writeFileSync(
+    path,
+    `${first}#Fields: sc-status cs-method cs-uri-stem date time\n${lines("404 GET /b 2026-03-02 10:00:01")}`,
+  );
+  for (const where of ["_offset % 70001 < 3000", "_offset >= 900000"]) {
+    const sql = `SELECT count(*) - count(_time), max(status) FROM records() WHERE ${where} AND _raw NOT LIKE '#%'`;
+    expect((await runLocalQuery({ sql, files: [path], threads: 1 })).table.rows).toEqual([[0n, 404n]]);
+  }
+});
+
+test("A file that a condition excludes by name is not read", async () => {
+  const files = ["a", "b", "c"].map((name) => join(directory, `excluded-${name}.log`));
+  for (const file of files) writeFileSync(file, "x\n".repeat(200_000));
+  for (const count of [1, 2]) {
+    const sql = `SELECT count(*) FROM records() WHERE _file NOT IN ('${files.slice(0, count).join("', '")}')`;
+    const { rows, counters } = (await runLocalQuery({ sql, files, threads: 1 })).table;
+    expect([Number(rows[0][0]), counters.lines]).toEqual([200_000 * (3 - count), 200_000 * (3 - count)]);
+  }
+});
