@@ -16,9 +16,9 @@ const read = (module) => readFileSync(join(root, KERNELS, "assembly", `${module}
 /** WebAssembly passes 64-bit integers as BigInt, and everything else as a number. */
 const hostType = (type) => ({ i64: "bigint", u64: "bigint", void: "void" })[type] ?? "number";
 
-/** Returns the functions that a module declares and exports. Those with vector operands cannot be called by the host. */
+/** Returns the functions that a module declares and exports. The host cannot call those that are inlined or have vector operands. */
 function functionsOf(module) {
-  const declarations = [...read(module).matchAll(/^export function (\w+)\(([^)]*)\): (\w+)/gm)];
+  const declarations = [...read(module).matchAll(/(?<!@inline\n)^export function (\w+)\(([^)]*)\): (\w+)/gm)];
   return declarations
     .filter(([text]) => !text.includes("v128"))
     .map(([, name, list, result]) => {

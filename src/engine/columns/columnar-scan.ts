@@ -71,7 +71,7 @@ function runLoaded(context: ColumnarScanContext, { rows, textBytes }: CellBatch,
   const { call } = batch.kernels;
   const allLive = batch.shared("all rows", () => batch.storeBytes(new Uint8Array(BATCH_ROWS).fill(1)));
   call.copyMemory(batch.live, allLive, rows);
-  for (const { vector } of program.parts.positions) call.numberCells(filePosition + BigInt(offset), vector, rows);
+  for (const { vector } of program.parts.positions) call.positionRows(filePosition + BigInt(offset), vector, rows);
   program.clearIgnored();
   batch.isStored = true;
   tally.answered += program.runParsed(rows, tally.failures);

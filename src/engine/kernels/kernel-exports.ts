@@ -48,9 +48,6 @@ export interface KernelExports {
   takeClfTime(lines: number, rows: number, suffix: bigint, suffixLength: number, out: number): number;
   takeClfTimeSlow(line: number, suffix: bigint, suffixLength: number, out: number, row: number): number;
   parseClfTime(at: number): bigint;
-  diffFromCached(at: number): bigint;
-  storeCachedText(target: number): number;
-  microsFromCached(at: number): bigint;
   compareIntegers(operator: number, left: number, right: number, out: number, rows: number): void;
   compareDoubles(operator: number, left: number, right: number, out: number, rows: number): void;
   compareBools(operator: number, left: number, right: number, out: number, rows: number): void;
@@ -79,8 +76,7 @@ export interface KernelExports {
   joinUrls(path: number, query: number, separator: bigint, target: number, out: number, rows: number): void;
   addDurations(parts: number, count: number, out: number, rows: number): void;
   firstOfArrays(text: number, out: number, kinds: number, rows: number): void;
-  markEscaped(text: number, kinds: number, rows: number): void;
-  setMemoGroups(memo: number, selection: number, groups: number, count: number): void;
+  markKind(text: number, kind: number, kinds: number, rows: number): void;
   probeSideRowMemo(memo: number, selection: number, count: number, keys: number): number;
   fillSideRowMemo(memo: number, keys: number, rows: number, count: number): void;
   selectNonNull(column: number, selection: number, count: number, out: number): number;
@@ -114,8 +110,6 @@ export interface KernelExports {
   composeKeys(columns: number, columnCount: number, fixedCount: number, selection: number, count: number, scratch: number, probe: number): void;
   widenBools(column: number, out: number, rows: number): void;
   orderDoubles(column: number, out: number, rows: number): void;
-  rowKey(table: number, row: number): number;
-  rowBytes(table: number, keyLength: number): number;
   findOrInsert(table: number, hash: bigint, key: number, keyLength: number, nullMask: number): number;
   lookupGroups(table: number, probe: number, from: number, end: number): number;
   matchCandidates(table: number, probe: number, from: number, end: number): number;
@@ -126,7 +120,6 @@ export interface KernelExports {
   composeEntries(locations: number, values: number, target: number, out: number, rows: number): void;
   takeInteger(lines: number, rows: number, delimiter: number, mayEnd: number, out: number): number;
   takeIntegerSlow(line: number, delimiter: number, mayEnd: number, out: number, row: number): number;
-  parseDigitWord(digits: bigint): bigint;
   takeShortIntegers(tokens: number, kinds: number, out: number, rows: number): number;
   splitRecords(split: number, lines: number, records: number, maxLines: number, batchBytes: number, shapes: number): number;
   skipRecord(split: number, until: number, shapes: number): number;
@@ -148,7 +141,6 @@ export interface KernelExports {
   likeStrings(text: number, pattern: number, out: number, rows: number): void;
   splitLines(split: number, lines: number, maxLines: number, batchBytes: number): number;
   findNewlines(split: number, stop: number, lines: number, limit: number): number;
-  storeLine(out: number, start: number, end: number): void;
   findNewline(from: number, end: number): number;
   copyLines(lines: number, rows: number, values: number): void;
   positionLines(lines: number, rows: number, origin: bigint, out: number): void;
@@ -309,7 +301,6 @@ export interface KernelExports {
   findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, inAllLines: number): number;
   isFoundLabel(): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
-  markBare(text: number, kinds: number, rows: number): void;
   findClients(text: number, live: number, words: number, out: number, rows: number): void;
   listPossibleClients(from: number, to: number, words: number, out: number): number;
   findUsers(text: number, live: number, words: number, out: number, rows: number): void;
@@ -394,7 +385,6 @@ export interface KernelExports {
   requireConversions(lines: number, rows: number, tokens: number, column: number): number;
   enterStrings(lines: number, rows: number, column: number): void;
   takeDelimited(lines: number, rows: number, first: number, second: number, count: number, outs: number): number;
-  storeFields(outs: number, row: number, start: number, hits: bigint, count: number): void;
   takeDelimitedSlow(line: number, first: number, second: number, count: number, outs: number, row: number): number;
   decodeCountryTable(table: number, planes: number, count: number): void;
   findCountries(address: number, table: number, out: number, fallback: number, rows: number): number;
@@ -439,7 +429,6 @@ export interface KernelExports {
   measureCells(kind: number, digits: number, cells: number, nulls: number, rows: number): number;
   areCellsWithin(cells: number, rows: number, least: bigint, limit: bigint): number;
   loadCells(cells: number, nulls: number, exponent: number, out: number, rows: number): void;
-  numberCells(first: bigint, out: number, rows: number): void;
   printCells(columns: number, count: number, rows: number, target: number): number;
   decodeLevels(start: number, end: number, nulls: number, rows: number): number;
   decodeIndexes(start: number, end: number, width: number, dictionary: number, size: number, cells: number, count: number): number;

@@ -17,6 +17,7 @@ export class SideRowMemo {
   readonly #batch: Batch;
   readonly #address: Address;
   readonly #entries: Address;
+  readonly #groupOfRow: Address;
   readonly #tables: readonly GroupTable[];
   #resetCount = -1;
 
@@ -30,21 +31,16 @@ export class SideRowMemo {
     this.found = rowList();
     this.missed = rowList();
     const missedIndexes = rowList();
-    this.#address = batch.storeWords([
-      this.#entries,
-      64 - ENTRY_BITS,
-      rowList(),
-      this.found,
-      this.missed,
-      missedIndexes,
-    ]);
+    this.#groupOfRow = rowList();
+    const lists = [this.#groupOfRow, this.found, this.missed, missedIndexes];
+    this.#address = batch.storeWords([this.#entries, 64 - ENTRY_BITS, ...lists]);
   }
 
   /** Records the groups of the first `count` selected rows. Call it before {@link find}. */
   setMemoGroups(count: number): void {
     this.#clearIfStale();
     const { selection, groups, kernels } = this.#batch;
-    kernels.call.setMemoGroups(this.#address, selection, groups, count);
+    kernels.call.scatterGroups(selection, groups, count, this.#groupOfRow);
   }
 
   /** Finds the side-table rows for the first `count` rows of a selection, calling `lookUp` for the misses. */

@@ -2,6 +2,7 @@
 
 import type { Column } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
+import { TOKEN_KIND } from "../../kernels/kernel-constants.js";
 import { layoutArguments } from "../../time/time-layouts.js";
 import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
@@ -130,7 +131,7 @@ function convertStep(context: FieldContext, derivation: Derived<"convert">): Ste
   const checkType = guessed && typeCheckStep(batch, field, guessed, source);
   const countMalformed = context.dropped.watch([field], () => [{ tokens: source.tokens, kinds: 0, cause: "type" }]);
   return (rows, failures) => {
-    if (kinds !== 0) batch.kernels.call.markBare(source.tokens.vector, kinds, rows);
+    if (kinds !== 0) batch.kernels.call.markKind(source.tokens.vector, TOKEN_KIND.bare, kinds, rows);
     countMalformed(convert(rows, batch.live), failures);
     checkType?.(rows, failures);
   };

@@ -2,6 +2,7 @@
 
 import { unreachable } from "../../../base/assert.js";
 import type { Step } from "../../batches/step.js";
+import { TOKEN_KIND } from "../../kernels/kernel-constants.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
 import { asciiLowerCase } from "../model/latin1.js";
@@ -64,7 +65,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
       const kinds = context.allocateKinds();
       const convert = conversionStep(context, { tokens: source, kinds, isCsv: false }, { type: "string" }, out);
       return (rows) => {
-        call.markEscaped(from, kinds, rows);
+        call.markKind(from, TOKEN_KIND.escaped, kinds, rows);
         convert(rows, 0);
       };
     }

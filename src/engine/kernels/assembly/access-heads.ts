@@ -11,10 +11,10 @@
  * wrong client address would go unnoticed, whereas an unparsed line is reported.
  */
 
-import { COLON, COMMA, DASH, isDigit, isLetter, SPACE } from "./ascii";
+import { afterDigits, COLON, COMMA, DASH, isDigit, isLetter, isWordByte, OPEN_BRACKET, SPACE } from "./ascii";
 import { bitsOfBlock } from "./bytes";
 import { findEnd } from "./delimited-fields";
-import { isWordByte, setNoToken, setNull, setToken, Vector } from "./vector";
+import { FAILED, setNoToken, setNull, setToken, Vector } from "./vector";
 
 /** Output columns. A field that is not needed has address 0. */
 @unmanaged
@@ -33,8 +33,6 @@ export class AccessLine {
   mayHaveHost: u32;
 }
 
-const FAILED: u32 = 0xffffffff;
-const OPEN: u32 = 0x5b;
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const SPLATS = memory.data<u8>([0x20, 0x3a]);
 
@@ -57,13 +55,13 @@ export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access
     const client = start + usize(ctz(hostEnds)) + 1;
     const ident = start + usize(ctz(clientEnds)) + 1;
     const user = start + usize(ctz(identEnds)) + 1;
-    if (user >= end || user - ident != 2 || u32(load<u8>(ident)) != DASH || u32(load<u8>(user)) == OPEN) break;
+    if (user >= end || user - ident != 2 || u32(load<u8>(ident)) != DASH || u32(load<u8>(user)) == OPEN_BRACKET) break;
     // A single byte cannot be an address, and may be a dash.
     if (ident - client < 3 || u32(load<u8>(ident - 2)) == COMMA) break;
     const colons = bitsOfBlock(start, colon) & (hostEnds ^ (hostEnds - 1));
     if ((colons & (colons - 1)) != 0) break;
     const hostEnd = colons == 0 ? client - 1 : start + usize(ctz(colons));
-    if (!isLetter(load<u8>(start)) || !isWordByte(load<u8>(hostEnd - 1)) || !areDigits(hostEnd + 1, client - 1)) break;
+    if (!isLetter(load<u8>(start)) || !isWordByte(load<u8>(hostEnd - 1)) || afterDigits(hostEnd + 1, client - 1) < client - 1) break;
     if (access.host != 0) setToken(changetype<Vector>(access.host), u32(line - lines) >> 3, start, hostEnd);
     store<u32>(line, u32(client));
   }
@@ -106,7 +104,7 @@ function headEnd(start: usize, end: usize, row: u32, access: AccessLine, isAfter
   const second = wordEnd(first + 1, end);
   const third = wordEnd(second + 1, end);
   if (third >= end) return 0;
-  if (third + 1 < end && u32(load<u8>(third, 1)) == OPEN) {
+  if (third + 1 < end && u32(load<u8>(third, 1)) == OPEN_BRACKET) {
     storeText(access.client, row, start, first);
     storeText(access.user, row, second + 1, third);
     return third + 2;
@@ -118,7 +116,7 @@ function headEnd(start: usize, end: usize, row: u32, access: AccessLine, isAfter
   }
   const last = clientEnd(first + 1, end);
   const ident = wordEnd(last + 1, end);
-  const hasUser = ident + 1 < end && u32(load<u8>(ident, 1)) != OPEN;
+  const hasUser = ident + 1 < end && u32(load<u8>(ident, 1)) != OPEN_BRACKET;
   const isIdentMissing = isDash(last + 1, ident);
   if (hasUser && isHostFirst(start, first, second, isDash(second + 1, third), isIdentMissing)) {
     if (!storeHost(access.host, row, start, first)) return 0;
@@ -141,7 +139,7 @@ function isHostFirst(start: usize, first: usize, second: usize, isThirdMissing: 
 function parseFromClient(client: usize, clientEnd: usize, last: usize, end: usize, row: u32, access: AccessLine): usize {
   const ident = wordEnd(last + 1, end);
   const user = ident + 1;
-  const userEnd = findEnd(user, end, i8x16.splat(0x20), OPEN);
+  const userEnd = findEnd(user, end, i8x16.splat(0x20), OPEN_BRACKET);
   if (userEnd >= end) return 0;
   if (!isDash(last + 1, ident) && !isDash(user, userEnd) && hasDash(user, userEnd)) return 0;
   const isMissing = userEnd - user > 1 && u32(load<u16>(user)) == ((SPACE << 8) | DASH);
@@ -152,7 +150,7 @@ function parseFromClient(client: usize, clientEnd: usize, last: usize, end: usiz
 
 /** Stores a host without its port. Returns false if its last character is not valid in a host name. */
 function storeHost(out: usize, row: u32, start: usize, end: usize): bool {
-  const isInBrackets = start < end && u32(load<u8>(start)) == OPEN;
+  const isInBrackets = start < end && u32(load<u8>(start)) == OPEN_BRACKET;
   let last = end;
   if (isInBrackets || !isIpv6(start, end)) {
     while (last > start && isDigit(load<u8>(last - 1))) last--;
@@ -227,10 +225,4 @@ function looksLikeHost(start: usize, end: usize): bool {
 
 function mayEndHost(byte: u8): bool {
   return isWordByte(byte) || byte >= 0x80 || byte == 0x5f || byte == 0x2a || byte == 0x2e || u32(byte) == DASH;
-}
-
-@inline
-function areDigits(start: usize, end: usize): bool {
-  for (let at = start; at < end; at++) if (!isDigit(load<u8>(at))) return false;
-  return true;
 }

@@ -5,7 +5,7 @@
  */
 
 import { AccessLine, takeHeadSlow, takeHostsFast } from "./access-heads";
-import { SPACE } from "./ascii";
+import { OPEN_BRACKET, SPACE } from "./ascii";
 import { bitsOf } from "./bytes";
 import { CLF_TIME_BYTES, microsFromCached, storeCachedText, takeClfTimeSlow } from "./clf-time";
 import { storeFields, takeDelimitedSlow } from "./delimited-fields";
@@ -22,7 +22,6 @@ const KEEPS_REQUEST: u32 = 8;
 const KEEPS_STATUS: u32 = 16;
 const KEEPS_BYTES: u32 = 32;
 
-const BRACKET: u32 = 0x5b;
 /** `] "` as a little-endian word. */
 const AFTER_TIME: u64 = 0x22205d;
 const REQUEST_OFFSET: usize = CLF_TIME_BYTES + 3;
@@ -90,7 +89,7 @@ export function takeAccessLinesFast(lines: usize, from: usize, linesEnd: usize, 
     const time = start + usize(ctz(last)) + 2;
     let at = time + REQUEST_OFFSET;
     if (at >= end) break;
-    if (u32(load<u8>(time - 1)) != BRACKET) break;
+    if (u32(load<u8>(time - 1)) != OPEN_BRACKET) break;
     const excess = i8x16.sub_sat_u(i8x16.sub(v128.load(time, 16), clock), widths);
     if (v128.any_true(v128.or(v128.xor(v128.load(time), date), excess))) break;
     let hits = quotesAt(at, quote, backslash);
@@ -165,7 +164,7 @@ export function takeAccessLineSlow(line: usize, row: u32, access: AccessLine, is
   return (
     (access.mayHaveHost != 0
       ? takeHeadSlow(line, row, access, isAfterHost)
-      : takeDelimitedSlow(line, SPACE, BRACKET, FIELDS, changetype<usize>(access), row)) +
+      : takeDelimitedSlow(line, SPACE, OPEN_BRACKET, FIELDS, changetype<usize>(access), row)) +
     takeClfTimeSlow(line, AFTER_TIME & 0xffff, 2, access.time, row) +
     takeQuotedSlow(line, SPACE, 1, 0, access.request, row) +
     takeIntegerSlow(line, SPACE, 0, access.status, row) +

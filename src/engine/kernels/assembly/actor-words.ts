@@ -1,9 +1,9 @@
 /** Looks up the words of formats/model/actor-words.ts, in the table that formats/steps/actor-step.ts stores. */
 
-import { DOT, NEWLINE } from "./ascii";
+import { DOT, isWordByte, NEWLINE } from "./ascii";
 import { findByte } from "./bytes";
 import { useText } from "./field-text";
-import { i64At, isNull, isWordByte, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** What a word says about the text around it. This one means that the next address is the client. @sharedGroup WORD */
 export const CLIENT: u32 = 1;

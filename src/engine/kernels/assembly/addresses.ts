@@ -1,10 +1,8 @@
 /** Parses IP addresses in their common notations. Other notations fall back to the host. */
 
+import { COLON, DOT, SLASH } from "./ascii";
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const DOT: i8 = 0x2e;
-export const COLON: u8 = 0x3a;
-const SLASH: u8 = 0x2f;
 const ZEROS: u32 = 0x2e303030;
 const MAX_V4_BYTES: u32 = 15;
 
@@ -24,7 +22,7 @@ export function parseV4(start: usize, length: u32): u64 {
   if (length > MAX_V4_BYTES) return NO_ADDRESS;
   const bytes = v128.load(start);
   const text = (u32(1) << length) - 1;
-  const dots = u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(DOT)))) & text;
+  const dots = u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(i8(DOT))))) & text;
   const digits = u32(i8x16.bitmask(i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(0x30)), i8x16.splat(10)))) & text;
   if ((dots | digits) != text || popcnt(dots) != 3) return NO_ADDRESS;
   const laterDots = dots & (dots - 1);

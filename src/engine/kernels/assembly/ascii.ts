@@ -112,3 +112,35 @@ export function hexAt(at: usize, count: usize, end: usize = usize.MAX_VALUE): i3
   }
   return value;
 }
+
+/** Whether a byte is an ASCII letter or digit. */
+@inline
+export function isWordByte(byte: u32): bool {
+  return (byte | 0x20) - 0x61 < 26 || byte - 0x30 < 10;
+}
+
+@inline
+export function isKeyByte(byte: u32): bool {
+  return isWordByte(byte) || byte == 0x5f || byte == 0x40 || byte == DOT || byte == 0x2d;
+}
+
+@inline
+export function beforeDigits(start: usize, end: usize): usize {
+  let at = end;
+  while (at > start && isDigitAt(at - 1)) at--;
+  return at;
+}
+
+/** Skips spaces and tabs. */
+@inline
+export function afterBlanks(start: usize, end: usize): usize {
+  let at = start;
+  while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;
+  return at;
+}
+
+/** `\w` in a regular expression. */
+@inline
+export function isIdentifierByte(byte: u32): bool {
+  return isWordByte(byte) || byte == 0x5f;
+}

@@ -1,6 +1,7 @@
 /** Compares, searches and copies byte ranges. Loads may read up to 16 bytes past a range; the host keeps that memory valid. */
 
 import { partialWord } from "./hash";
+import { spanAddress, spanLength } from "./vector";
 
 /** A 16-byte load at offset 16 - n yields a mask of the first n bytes. */
 export const MASKS = memory.data<u8>([
@@ -128,9 +129,7 @@ export function clearMemory(target: usize, length: u32): void {
 /** Returns a bitmask of the next 32 bytes that equal `needle`. */
 @inline
 export function bitsOf(at: usize, needle: v128): u32 {
-  return (
-    u32(i8x16.bitmask(i8x16.eq(v128.load(at), needle))) | (u32(i8x16.bitmask(i8x16.eq(v128.load(at, 16), needle))) << 16)
-  );
+  return maskOfPair(i8x16.eq(v128.load(at), needle), i8x16.eq(v128.load(at, 16), needle));
 }
 
 /** Like {@link bitsOf}, for 64 bytes. */
@@ -144,10 +143,7 @@ export function bitsOfBlock(at: usize, needle: v128): u64 {
 export function bitsOfEither(at: usize, needle: v128, other: v128): u32 {
   const low = v128.load(at);
   const high = v128.load(at, 16);
-  return (
-    u32(i8x16.bitmask(v128.or(i8x16.eq(low, needle), i8x16.eq(low, other)))) |
-    (u32(i8x16.bitmask(v128.or(i8x16.eq(high, needle), i8x16.eq(high, other)))) << 16)
-  );
+  return maskOfPair(v128.or(i8x16.eq(low, needle), i8x16.eq(low, other)), v128.or(i8x16.eq(high, needle), i8x16.eq(high, other)));
 }
 
 /** Returns the start of the next character. At the end of the text, returns an address past `end`. */
@@ -194,4 +190,34 @@ export function afterLast(start: usize, end: usize, byte: u32): usize {
   let at = end;
   while (at > start && load<u8>(at - 1) != byte) at--;
   return at;
+}
+
+/** Returns the end of a line without its carriage return. */
+@inline
+export function withoutReturn(start: usize, end: usize): usize {
+  return end - usize(u32(end > start) & u32(load<u8>(end - 1) == 0x0d));
+}
+
+/** Combines two comparison results into a 32-bit mask. */
+@inline
+export function maskOfPair(low: v128, high: v128): u32 {
+  return u32(i8x16.bitmask(low)) | (u32(i8x16.bitmask(high)) << 16);
+}
+
+/** Like {@link copyRun}, and returns the address after the copy. */
+@inline
+export function appendRun(target: usize, source: usize, length: u32): usize {
+  copyRun(target, source, length);
+  return target + length;
+}
+
+@inline
+export function equalSpans(left: u64, right: u64): bool {
+  return spanLength(left) == spanLength(right) && equalBytes(spanAddress(left), spanAddress(right), spanLength(left));
+}
+
+/** Returns a bitmask of the lanes that equal `byte`. */
+@inline
+export function lanesOf(bytes: v128, byte: u32): u32 {
+  return u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(i8(byte)))));
 }

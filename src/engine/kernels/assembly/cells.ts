@@ -4,6 +4,7 @@
  */
 
 import { DOT } from "./ascii";
+import { appendRun } from "./bytes";
 import { isIllFormed } from "./utf8";
 import { spanAddress, spanLength, Vector } from "./vector";
 import { escapeOf, writeEscaped } from "./write-strings";
@@ -124,19 +125,6 @@ export function loadCells(cells: usize, nulls: usize, exponent: i32, out: Vector
   else for (let at: u32 = 0; at < rows << 3; at += 8) store<u64>(values + at, load<u64>(cells + at) / 1000);
 }
 
-/** Fills a column with consecutive integers. */
-export function numberCells(first: i64, out: Vector, rows: u32): void {
-  const values = out.values;
-  for (let row: u32 = 0; row < rows; row++) store<i64>(values + (row << 3), first + row);
-  for (let row: u32 = 0; row < rows; row += 16) v128.store(out.nulls + row, i8x16.splat(0));
-}
-
-@inline
-function printBytes(out: usize, start: usize, length: usize): usize {
-  for (let done: usize = 0; done < length; done += 16) v128.store(out + done, v128.load(start + done));
-  return out + length;
-}
-
 function printTimestamp(target: usize, ticks: u64, digits: u32): usize {
   const seconds = ticks / powerOfTen(digits);
   const out = writeByte(writeSecond(target, seconds), DOT);
@@ -144,8 +132,8 @@ function printTimestamp(target: usize, ticks: u64, digits: u32): usize {
 }
 
 function printCell(out: usize, kind: u32, digits: u32, cell: u64): usize {
-  if (kind == PRINTED) return printBytes(out, spanAddress(cell), spanLength(cell));
-  if (kind == PLAIN_STRING) return writeByte(printBytes(writeByte(out, 0x22), spanAddress(cell), spanLength(cell)), 0x22);
+  if (kind == PRINTED) return appendRun(out, spanAddress(cell), spanLength(cell));
+  if (kind == PLAIN_STRING) return writeByte(appendRun(writeByte(out, 0x22), spanAddress(cell), spanLength(cell)), 0x22);
   if (kind == STRING) return writeByte(writeEscaped(writeByte(out, 0x22), spanAddress(cell), spanAddress(cell) + spanLength(cell)), 0x22);
   if (kind == TIMESTAMP) return writeByte(printTimestamp(writeByte(out, 0x22), cell, digits), 0x22);
   if (kind == BOOL) {
@@ -177,7 +165,7 @@ export function printCells(columns: usize, count: u32, rows: u32, target: usize)
   for (let row: u32 = 0; row < rows; row++) {
     for (let index: u32 = 0; index < count; index++) {
       const column = changetype<PrintedColumn>(columns + index * offsetof<PrintedColumn>());
-      out = printBytes(out, column.prefix, column.prefixBytes);
+      out = appendRun(out, column.prefix, column.prefixBytes);
       store<u32>(out, 0x6c6c756e); // null
       out = load<u8>(column.nulls + row) != 0 ? out + 4 : printCell(out, column.kind, column.digits, load<u64>(column.cells + (row << 3)));
     }

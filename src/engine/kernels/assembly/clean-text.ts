@@ -1,13 +1,11 @@
 /** Removes color codes from text and converts Windows-1252 to UTF-8. See formats/model/cleanup.ts. */
 
+import { BACKSLASH, ESCAPE } from "./ascii";
 import { copyBytes } from "./bytes";
 import { requote } from "./single-quotes";
 import { isIllFormed, pointLength, takePoint, writePoint } from "./utf8";
-import { spanAddress, spanLength, spanOf } from "./vector";
+import { FAILED, spanAddress, spanLength, spanOf } from "./vector";
 
-const FAILED: u32 = 0xffffffff;
-export const ESCAPE: u8 = 0x1b;
-const BACKSLASH: u8 = 0x5c;
 /** `\u001b[` as a little-endian word. */
 const JSON_ESCAPE: u64 = 0x5b62313030755c;
 
@@ -46,7 +44,7 @@ export function endOfSequence(next: usize, end: usize): usize {
 function nextSpecial(from: usize, end: usize): usize {
   for (let at = from; at < end; at += 16) {
     const bytes = v128.load(at);
-    const isCode = v128.or(i8x16.eq(bytes, i8x16.splat(ESCAPE)), i8x16.eq(bytes, i8x16.splat(BACKSLASH)));
+    const isCode = v128.or(i8x16.eq(bytes, i8x16.splat(i8(ESCAPE))), i8x16.eq(bytes, i8x16.splat(i8(BACKSLASH))));
     const hits = i8x16.bitmask(v128.or(bytes, isCode));
     if (hits != 0) return min(at + usize(ctz(hits)), end);
   }

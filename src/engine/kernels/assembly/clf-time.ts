@@ -1,9 +1,8 @@
 /** Parses Common Log Format timestamps, `dd/Mon/yyyy:hh:mm:ss +hhmm`, into microseconds since the Unix epoch. */
 
 import { daysInMonth, daysOfDate, MICROS_PER_DAY, MICROS_PER_SECOND, monthOf, twoDigits } from "./timestamps";
-import { lowBytes, setNoToken, Vector } from "./vector";
+import { FAILED, lowBytes, setNoToken, Vector } from "./vector";
 
-const FAILED: u32 = 0xffffffff;
 export const CLF_TIME_BYTES: u32 = 26;
 
 /**

@@ -1,6 +1,7 @@
 /** Looks up the countries of IP addresses in common notations. Other notations fall back to the host. */
 
-import { COLON, networkOfV6, NO_ADDRESS, parseV4 } from "./addresses";
+import { networkOfV6, NO_ADDRESS, parseV4 } from "./addresses";
+import { COLON } from "./ascii";
 import { hasByte } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 

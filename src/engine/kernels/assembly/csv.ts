@@ -5,8 +5,7 @@
 
 import { BARE, clearRow, ESCAPED, NULL_VALUE, RecordProgram, setSlot } from "./records";
 import { beginList, endList, listValue } from "./token-list";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED } from "./vector";
 
 /** Flag combined with the delimiter: skip spaces that follow a delimiter. */
 const SKIP_SPACES: u32 = 0x100;

@@ -1,9 +1,8 @@
 /** Consumes several delimited fields at once, following the contract in tokenizer.ts. */
 
 import { bitsOf } from "./bytes";
-import { setNoToken, setToken, Vector } from "./vector";
+import { FAILED, setNoToken, setToken, Vector } from "./vector";
 
-const FAILED: u32 = 0xffffffff;
 const WINDOW_BYTES: u32 = 32;
 
 /**

@@ -2,7 +2,7 @@
 
 import { copyBytes } from "./bytes";
 import { ABSENT, ESCAPED, TEXT } from "./records";
-import { f64At, i64At, isNull, setF64, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { f64At, i64At, isNull, setF64, setI64, setNull, setSpan, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /**
  * Splits strings at the last `delimiter` byte. Without a delimiter, the whole string goes to `after` if `wholeIsAfter`
@@ -26,10 +26,8 @@ export function splitLast(
     const isFound = u32(cut > start);
     const beforeEnd = isFound != 0 ? cut - 1 : end;
     const afterStart = isFound != 0 ? cut : start;
-    setI64(before, row, spanOf(start, u32(beforeEnd - start)));
-    setNull(before, row, missing | ((1 - isFound) & wholeIsAfter));
-    setI64(after, row, spanOf(afterStart, u32(end - afterStart)));
-    setNull(after, row, missing | ((1 - isFound) & (1 - wholeIsAfter)));
+    setSpan(before, row, start, beforeEnd, missing | ((1 - isFound) & wholeIsAfter));
+    setSpan(after, row, afterStart, end, missing | ((1 - isFound) & (1 - wholeIsAfter)));
   }
 }
 
@@ -135,7 +133,7 @@ export function firstOfArrays(text: Vector, out: Vector, kinds: usize, rows: u32
   }
 }
 
-/** Writes token kinds (see records.ts) that make `convertStrings` decode the escapes in each string. */
-export function markEscaped(text: Vector, kinds: usize, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) store<u8>(kinds + row, u8(isNull(text, row) != 0 ? ABSENT : ESCAPED));
+/** Gives every string of a column a token kind (see records.ts). `ESCAPED` makes its conversion decode escapes, and `BARE` check the inferred type. */
+export function markKind(text: Vector, kind: u32, kinds: usize, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) store<u8>(kinds + row, u8(isNull(text, row) != 0 ? ABSENT : kind));
 }

@@ -22,19 +22,20 @@
  */
 
 import {
-  APOSTROPHE, BACKSLASH, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, isCloser, isOpener, NEWLINE, OPEN_BRACE, QUOTE, SPACE, TAB,
+  APOSTROPHE, BACKSLASH, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, isCloser, isKeyByte, isOpener, isWordByte, NEWLINE, OPEN_BRACE, QUOTE,
+  SPACE, TAB,
 } from "./ascii";
 import { hasByte } from "./bytes";
 import {
-  byteAt, endOfKey, findName, foundKind, foundSpan, hasPrefix, isInLine, isKeyByte, isKeyStart, isName, isSeparator, keep, nameEnd,
-  nameStart, setFound, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText,
+  byteAt, endOfKey, findName, foundKind, foundSpan, hasPrefix, isInLine, isKeyStart, isName, isSeparator, keep, nameEnd, nameStart,
+  setFound, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText,
 } from "./field-text";
 import { isFailedStatement, keepLabeledValue, precedesStatement, startsClause } from "./labeled-values";
 import { findNewline } from "./lines";
 import { endOfString } from "./record-values";
-import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
+import { ABSENT, ESCAPED, TEXT } from "./records";
 import { startsWith } from "./traces/text";
-import { i64At, isNull, isWordByte, setI64, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setI64, spanLength, spanOf, Vector } from "./vector";
 import { scanXml } from "./xml-fields";
 import { decodeXml, IN_ATTRIBUTE } from "./xml-text";
 
@@ -119,11 +120,6 @@ export function decodeFieldValues(tokens: Vector, kinds: usize, target: usize, r
     store<u8>(kinds + row, u8(TEXT));
     setI64(tokens, row, i64(spanOf(start, u32(top - start))));
   }
-}
-
-/** Gives every string of a column the kind of an unquoted token, so that its conversion checks the inferred type. */
-export function markBare(text: Vector, kinds: usize, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) store<u8>(kinds + row, u8(isNull(text, row) != 0 ? ABSENT : BARE));
 }
 
 /** `open` is a quote. Returns the address of the closing quote, or the end of the text. */

@@ -1,12 +1,11 @@
 /** Decodes and finds backslash escapes. functions/scalar/escapes.ts is the reference implementation. */
 
-import { hexAt } from "./ascii";
+import { BACKSLASH, ESCAPE, hexAt } from "./ascii";
 import { copyBytes } from "./bytes";
-import { endOfSequence, ESCAPE } from "./clean-text";
+import { endOfSequence } from "./clean-text";
 import { writePoint } from "./utf8";
 import { i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const BACKSLASH: u8 = 0x5c;
 /** The bytes that start an escape or a color code, and the letters of `\u` and `\x`. V8 would rebuild a v128 constant in a loop. */
 const MARKS = memory.data<u8>([0x5c, 0x1b, 0x75, 0x78]);
 /** The length of `\xHH`, which stands for a byte. The other escapes stand for code points. */

@@ -1,8 +1,8 @@
 /** The text that a kernel searches for a value, and the classes of its bytes. */
 
-import { APOSTROPHE, COLON, COMMA, DOT, EQUALS, NEWLINE, QUOTE, SPACE } from "./ascii";
+import { APOSTROPHE, COLON, COMMA, DOT, EQUALS, isKeyByte, NEWLINE, QUOTE, SPACE } from "./ascii";
 import { ABSENT, ESCAPED } from "./records";
-import { isWordByte, lowBytes, spanAddress, spanLength, spanOf } from "./vector";
+import { lowBytes, spanAddress, spanLength, spanOf } from "./vector";
 
 /** The bounds of the current text, and of the name in lowercase. */
 export let textStart: usize = 0;
@@ -88,11 +88,6 @@ export function byteAt(at: usize): u32 {
 @inline
 export function isKeyStart(byte: u32): bool {
   return (byte | 0x20) - 0x61 < 26 || byte == 0x5f || byte == 0x40;
-}
-
-@inline
-export function isKeyByte(byte: u32): bool {
-  return isWordByte(byte) || byte == 0x5f || byte == 0x40 || byte == DOT || byte == 0x2d;
 }
 
 @inline

@@ -4,10 +4,10 @@
  */
 
 import { CLIENT, isInWord, NEUTRAL, ORIGIN, rolesOf, TARGET, TOPIC, useFirstLine, useLine } from "./actor-words";
-import { APOSTROPHE, COLON, COMMA, DASH, DOT, EQUALS, isDigit, isHex, isLetter, QUOTE, SLASH, SPACE, TAB } from "./ascii";
-import { findEither } from "./bytes";
+import { APOSTROPHE, COLON, COMMA, DASH, DOT, EQUALS, isDigit, isHex, isIdentifierByte, isLetter, QUOTE, SLASH, SPACE, TAB } from "./ascii";
+import { equalSpans, findEither } from "./bytes";
 import { byteAt, textEnd, textStart } from "./field-text";
-import { isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const MAX_WORD_BYTES: usize = 100;
 const MAX_GAP_BYTES: usize = 5;
@@ -23,12 +23,6 @@ export function findClients(text: Vector, live: usize, words: usize, out: Vector
   }
 }
 
-@inline
-function isIdentifierAt(at: usize): bool {
-  const byte = byteAt(at);
-  return isWordByte(byte) || byte == 0x5f;
-}
-
 /** Returns 0 if no IPv4 address starts here. */
 function endOfV4(start: usize): usize {
   let at = start;
@@ -41,7 +35,7 @@ function endOfV4(start: usize): usize {
     if (at == first || value > 255) return 0;
     sum += value;
   }
-  return (sum == 0 && at == start + 7) || isIdentifierAt(at) || (byteAt(at) == DASH && isLetter(byteAt(at + 1))) ? 0 : at;
+  return (sum == 0 && at == start + 7) || isIdentifierByte(byteAt(at)) || (byteAt(at) == DASH && isLetter(byteAt(at + 1))) ? 0 : at;
 }
 
 /** Returns 0 if no IPv6 address starts here. */
@@ -56,7 +50,7 @@ function endOfV6(start: usize): usize {
     const first = isGap ? end + 2 : end + usize(groups > 0);
     let at = first;
     while (at < first + 4 && isHex(byteAt(at))) at++;
-    if (at == first || isIdentifierAt(at)) break;
+    if (at == first || isIdentifierByte(byteAt(at))) break;
     gaps += i32(isGap);
     if (at != first + 2) arePairs = false;
     end = at;
@@ -209,7 +203,7 @@ function isReceivingServer(start: usize): bool {
 function isAddressAt(start: usize): bool {
   let end = endOfV4(start);
   if (end == 0) end = endOfV6(start);
-  return end != 0 && !(byteAt(end) == DOT && isIdentifierAt(end + 1));
+  return end != 0 && !(byteAt(end) == DOT && isIdentifierByte(byteAt(end + 1)));
 }
 
 function isFirstOfPair(start: usize, end: usize, isFirst: bool): bool {
@@ -233,26 +227,22 @@ function hasOtherTopic(): bool {
   return false;
 }
 
-function isSameText(one: u64, other: u64): bool {
-  return spanLength(one) == spanLength(other) && memory.compare(spanAddress(one), spanAddress(other), spanLength(one)) == 0;
-}
-
 /** Returns the span of the address whose first dot or colon is at `mark`, or 0. */
 @inline
 function addressAround(mark: usize): u64 {
   let start = mark;
   while (mark - start < 4 && isHex(byteAt(start - 1))) start--;
   const before = byteAt(start - 1);
-  if (isIdentifierAt(start - 1) || before == DOT || (before == DASH && isLetter(byteAt(start - 2)))) return 0;
+  if (isIdentifierByte(byteAt(start - 1)) || before == DOT || (before == DASH && isLetter(byteAt(start - 2)))) return 0;
   const end = byteAt(mark) == DOT ? endOfV4(start) : endOfV6(start);
-  return end == 0 || (byteAt(end) == DOT && isIdentifierAt(end + 1)) ? 0 : spanOf(start, u32(end - start));
+  return end == 0 || (byteAt(end) == DOT && isIdentifierByte(byteAt(end + 1))) ? 0 : spanOf(start, u32(end - start));
 }
 
 /** Whether the numbers before `at` are a package version or the start of a range, as in `1.2.5.1-2` and `1.2.5.1+dfsg`. */
 @inline
 function startsSuffix(at: usize): bool {
   const mark = byteAt(at);
-  return (mark == DASH || mark == 0x2b || mark == 0x7e) && isIdentifierAt(at + 1); // + ~
+  return (mark == DASH || mark == 0x2b || mark == 0x7e) && isIdentifierByte(byteAt(at + 1)); // + ~
 }
 
 /** Writes the spans of the addresses in a text's first line that no word or position rules out as a client. Returns their number. */
@@ -302,11 +292,11 @@ function findClient(): u64 {
     }
     if (role == 0 && startsSuffix(end)) hasSuffix = true;
     if (role != 0 || (load<u16>(end - 2) == 0x302e && length < u32(textEnd - textStart))) continue; // .0
-    if (only != 0 && !isSameText(only, spanOf(start, length))) hasSeveral = true;
+    if (only != 0 && !equalSpans(only, spanOf(start, length))) hasSeveral = true;
     only = spanOf(start, length);
   }
   if (origin != 0) return isChange && hasOtherTopic() ? 0 : origin;
   if (source != 0) return hasOtherTopic() ? 0 : source;
-  if (isSameText(only, target)) return 0;
+  if (equalSpans(only, target)) return 0;
   return only == 0 || hasSeveral || hasSuffix || isOutgoing || hasOtherTopic() ? 0 : only;
 }

@@ -1,12 +1,11 @@
 /** Finds the name of the user in a message. */
 
 import { ACCOUNT, AFTER_NAME, ATTRIBUTE, BEFORE_USER, COMMAND, isInWord, ORDINARY, PLACEHOLDER, PREPOSITION, REJECTED, rolesOf, SIGN_IN, useFirstLine, USER } from "./actor-words";
-import { APOSTROPHE, BACKSLASH, COLON, DOT, EQUALS, isDigit, isLetter, OPEN_BRACKET, QUESTION, QUOTE, SLASH, SPACE } from "./ascii";
+import { APOSTROPHE, AT, BACKSLASH, COLON, DOT, EQUALS, isDigit, isLetter, OPEN_BRACKET, QUESTION, QUOTE, SLASH, SPACE } from "./ascii";
 import { byteAt, has, textEnd, textStart, useText } from "./field-text";
 import { setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const REACH: usize = 160;
-const AT_SIGN: u32 = 0x40;
 const FROM: u64 = 0x206d6f7266; // "from "
 
 /** Writes the user of each live row, or NULL. `words` is the table of actor-words.ts. */
@@ -90,7 +89,7 @@ function closerOf(byte: u32): u32 {
 
 @inline
 function isInName(byte: u32): bool {
-  return isInWord(byte) || byte == AT_SIGN || byte == BACKSLASH || byte == 0x24 || byte == 0x2b || byte >= 0x80; // $ +
+  return isInWord(byte) || byte == AT || byte == BACKSLASH || byte == 0x24 || byte == 0x2b || byte >= 0x80; // $ +
 }
 
 /** The current text is what follows the introducing word. */
@@ -142,7 +141,7 @@ function hasOrdinaryEnding(start: usize, end: usize): bool {
 function isUnlikeWord(start: usize, end: usize): bool {
   for (let at = start; at < end; at++) {
     const byte = byteAt(at);
-    if (isDigit(byte) || byte == AT_SIGN || byte == 0x5f || byte == DOT || byte == BACKSLASH) return isLetter(byteAt(start));
+    if (isDigit(byte) || byte == AT || byte == 0x5f || byte == DOT || byte == BACKSLASH) return isLetter(byteAt(start));
   }
   return false;
 }

@@ -6,7 +6,7 @@
  * written text and continue through the fully decoded text. `addJoinedGrams` adds these.
  */
 
-import { BACKSLASH, ESCAPE, hexValue } from "./ascii";
+import { BACKSLASH, ESCAPE, hexValue, isKeyByte, OPEN_BRACKET } from "./ascii";
 import { within } from "./bytes";
 
 /** A column under construction has one byte per bit, so that setting one needs no load. */
@@ -17,7 +17,6 @@ const LONGEST_GRAM: usize = 10;
 const STRIDE: usize = 48;
 const FOLD: u32 = 0x20202020;
 
-const BRACKET: u32 = 0x5b;
 /** The escapes and color codes within one gram may take this many bytes. */
 const MAX_JOIN_BYTES: usize = 1024;
 /** Set in the result of `takeDecoded` if some views have a backslash before the character. */
@@ -76,11 +75,6 @@ function pairsOf(bits: u64): u64 {
 }
 
 @inline
-function isIndexed(byte: u32): bool {
-  return (byte | 0x20) - 0x61 < 26 || byte - 0x30 < 10 || byte - 0x2d < 2 || byte == 0x40 || byte == 0x5f;
-}
-
-@inline
 function isMark(byte: u32): bool {
   return byte == BACKSLASH || byte == ESCAPE;
 }
@@ -122,7 +116,7 @@ function takeDecoded(at: usize, end: usize): u32 {
 function mayComplete(at: usize, end: usize): bool {
   if (at >= end || !isMark(load<u8>(at))) return false;
   const character = takeDecoded(at, end) & 0xff;
-  return isIndexed(character) || character == ESCAPE || character == BRACKET;
+  return isKeyByte(character) || character == ESCAPE || character == OPEN_BRACKET;
 }
 
 /**
@@ -132,7 +126,7 @@ function mayComplete(at: usize, end: usize): bool {
 function addJoinedGrams(from: usize, mark: usize, textEnd: usize, column: usize): bool {
   const end = min(textEnd, mark + MAX_JOIN_BYTES);
   let before: usize = 0;
-  while (before < LONGEST_GRAM - 1 && mark - before > from && isIndexed(load<u8>(mark - before - 1))) before++;
+  while (before < LONGEST_GRAM - 1 && mark - before > from && isKeyByte(load<u8>(mark - before - 1))) before++;
   for (let offset: usize = 0; offset < before; offset++) store<u8>(JOINED + offset, load<u8>(mark - before + offset));
   const first = JOINED + before;
   let top = first;
@@ -141,11 +135,11 @@ function addJoinedGrams(from: usize, mark: usize, textEnd: usize, column: usize)
     const taken = takeDecoded(at, end);
     const character = taken & 0xff;
     at += taken >> 16;
-    if (isIndexed(character)) {
+    if (isKeyByte(character)) {
       store<u8>(top++, character);
       continue;
     }
-    if (character != ESCAPE || at >= end || load<u8>(at) != BRACKET) {
+    if (character != ESCAPE || at >= end || load<u8>(at) != OPEN_BRACKET) {
       if (isMark(character) && mayComplete(at, end)) return false;
       break;
     }

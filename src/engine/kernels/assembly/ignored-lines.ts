@@ -5,9 +5,7 @@
  */
 
 import { equalBytes } from "./bytes";
-import { lowBytes, spanAddress, spanLength } from "./vector";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED, lowBytes, spanAddress, spanLength } from "./vector";
 
 @inline
 function ignore(line: usize, row: u32, out: usize): void {

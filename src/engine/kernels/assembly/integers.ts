@@ -1,9 +1,7 @@
 /** Parses integer fields, following the contract in tokenizer.ts. */
 
 import { ABSENT, BARE } from "./records";
-import { setI64, setNoToken, setNull, spanOf, Vector } from "./vector";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED, setI64, setNoToken, setNull, spanOf, Vector } from "./vector";
 
 /**
  * Parses decimal digits that fit in an i64, or `-` for NULL, and skips the `delimiter` byte after them. With `mayEnd`,

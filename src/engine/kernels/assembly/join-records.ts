@@ -8,6 +8,7 @@
  * These rules do not depend on where a range starts, so any split of a file yields the same records.
  */
 
+import { withoutReturn } from "./bytes";
 import { endsRecord, startsWithRole } from "./crashes/crash-starts";
 import { INSIDE } from "./crashes/find-crashes";
 import { isBoundary, kindOf } from "./crashes/line-kinds";
@@ -193,11 +194,6 @@ export function lastSureStart(from: usize, to: usize, shapes: RecordShapes): usi
     lineEnd = start;
   }
   return 0;
-}
-
-@inline
-function withoutReturn(start: usize, end: usize): usize {
-  return end - usize(u32(end > start) & u32(load<u8>(end - 1) == 0x0d));
 }
 
 /** Counts the continuation lines of records that did not parse. */

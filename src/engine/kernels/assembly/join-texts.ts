@@ -12,13 +12,11 @@ import { beginRows, firstUnsettledRow, markCrashes, NO_LINE, roleOfRow, rowNeede
 import { findNeedles, NeedleSet } from "./needles";
 import { CRASHES, isException, LINES_BEGIN, RecordShapes, startsRecord } from "./record-shapes";
 import { FIRST_ROWS, firstRowOf, NEEDED_ROWS, NEXT_ROWS, nextRowOf, startOf, TextJoin } from "./text-join";
-import { isNull, i64At, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { FAILED, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const FAILED: u32 = 0xffffffff;
 /** `{"` */
 const OBJECT_START: u32 = 0x227b;
 const MAX_STREAMS: u32 = 64;
-const MAX_KEYS: u32 = 4;
 /** Maximum lines per record. A batch must hold a whole record, including interleaved lines from other streams. */
 const MAX_LINES: u32 = 1000;
 /** A longer line never continues a record. The host applies the same limit to lines that it has not fully read. */

@@ -1,12 +1,8 @@
 /** Validates JSON (RFC 8259, with Python's NaN and Infinity), and moves through text that is known to be valid. */
 
-import { afterDigits, COMMA, hexAt, QUOTE } from "./ascii";
+import { afterDigits, COMMA, hexAt, OPEN_BRACE, QUOTE } from "./ascii";
 import { bitsOfEither } from "./bytes";
 import { endOfArray, endOfString } from "./record-values";
-
-export const OPEN_ARRAY: u32 = 0x5b;
-export const CLOSE_ARRAY: u32 = 0x5d;
-export const OPEN_OBJECT: u32 = 0x7b;
 
 /** Returns 0 at the end. */
 @inline
@@ -98,7 +94,7 @@ export function isValidJson(start: usize, end: usize, stack: usize): bool {
   let at = start;
   while (true) {
     at = skipSpace(at, end);
-    if (top > stack && u32(load<u8>(top - 1)) == OPEN_OBJECT) {
+    if (top > stack && u32(load<u8>(top - 1)) == OPEN_BRACE) {
       at = byteAt(at, end) == QUOTE ? takeString(at + 1, end) : 0;
       if (at == 0) return false;
       at = skipSpace(at, end);
@@ -106,7 +102,7 @@ export function isValidJson(start: usize, end: usize, stack: usize): bool {
       at = skipSpace(at + 1, end);
     }
     const byte = byteAt(at, end);
-    if ((byte | 0x20) == OPEN_OBJECT) {
+    if ((byte | 0x20) == OPEN_BRACE) {
       store<u8>(top++, byte);
       at = skipSpace(at + 1, end);
       // Each closing bracket is two codes after its opening one.
@@ -131,7 +127,7 @@ export function endOfValue(start: usize, end: usize): usize {
     const mark = start + 1 + usize(ctz(bitsOfEither(start + 1, v128.load_splat<u8>(STOPS), v128.load_splat<u8>(STOPS, 1))));
     return min((u32(load<u8>(mark)) == QUOTE ? mark : endOfString(start + 1, end)) + 1, end);
   }
-  const after = (byte | 0x20) == OPEN_OBJECT ? endOfArray(start, end) : takeBare(start, end);
+  const after = (byte | 0x20) == OPEN_BRACE ? endOfArray(start, end) : takeBare(start, end);
   return after == 0 ? end : after;
 }
 

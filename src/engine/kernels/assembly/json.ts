@@ -4,6 +4,7 @@
  * unescaping, and the last duplicate wins.
  */
 
+import { afterBlanks } from "./ascii";
 import { hashKey } from "./hash";
 import { CLOSE, isRecording, OPEN, recordMark, recordValue, SCALAR, STRING } from "./key-graph";
 import { parseLines } from "./key-graph-walk";
@@ -133,8 +134,5 @@ function isAt(at: usize, end: usize, byte: u8): bool {
 
 @inline
 function skipWhitespace(start: usize, end: usize): usize {
-  if (load<u8>(start) > 0x20) return start;
-  let at = start;
-  while (isAt(at, end, 0x20) || isAt(at, end, 0x09)) at++;
-  return at;
+  return load<u8>(start) > 0x20 ? start : afterBlanks(start, end);
 }

@@ -1,10 +1,9 @@
 /** Finds the clauses in which `key: value` is a field. */
 
-import { APOSTROPHE, BAR, COLON, COMMA, DASH, DOLLAR, DOT, EXCLAMATION, isCloser, isDigit, isOpener, QUOTE, SPACE, TAB } from "./ascii";
+import { APOSTROPHE, BAR, COLON, COMMA, DASH, DOLLAR, DOT, EXCLAMATION, isCloser, isDigit, isLetter, isOpener, isUpper, isWordByte, QUOTE, SPACE, TAB } from "./ascii";
 import { byteAt, endOfKey, has, isInLine, isKeyStart, isSeparator, keep, startsPair, textEnd, textStart, trimEnd } from "./field-text";
 import { TEXT } from "./records";
 import { isListed } from "./token-classes";
-import { isWordByte } from "./vector";
 
 const MAX_LOOKAHEAD: usize = 512;
 const MAX_UNIT_BYTES: usize = 3;
@@ -13,11 +12,6 @@ const MAX_WORD_BYTES: usize = 10;
 const SQL_VERBS = "select insert update delete with create alter drop merge replace call explain grant copy ";
 const MAX_WORDS = 4;
 const MAX_NUMBER_BYTES: usize = 24;
-
-@inline
-function isUpperAt(at: usize): bool {
-  return byteAt(at) - 0x41 < 26;
-}
 
 function isBetweenClauses(at: usize): bool {
   const last = byteAt(at - 1);
@@ -30,7 +24,7 @@ function isBetweenClauses(at: usize): bool {
 
 /** Whether a capital letter follows a duration or a size, and a space. */
 function followsQuantity(at: usize): bool {
-  if (!isUpperAt(at) || byteAt(at - 1) != SPACE) return false;
+  if (!isUpper(byteAt(at)) || byteAt(at - 1) != SPACE) return false;
   let unit = at - 2;
   const prefix = byteAt(unit - 1);
   if (byteAt(unit) == 0x73) unit -= usize(prefix == 0x6d || prefix == 0x75 || prefix == 0x6e); // s, ms, us and ns
@@ -48,7 +42,7 @@ function followsLoneNumber(at: usize): bool {
 
 export function startsClause(at: usize): bool {
   if (isBetweenClauses(at) || followsQuantity(at)) return true;
-  return byteAt(at - 1) == SPACE && (byteAt(at - 2) == COLON || (isUpperAt(at - 2) && isUpperAt(at - 3) && isUpperAt(at - 4)));
+  return byteAt(at - 1) == SPACE && (byteAt(at - 2) == COLON || (isUpper(byteAt(at - 2)) && isUpper(byteAt(at - 3)) && isUpper(byteAt(at - 4))));
 }
 
 function startsLabel(at: usize): bool {
@@ -59,7 +53,7 @@ function startsLabel(at: usize): bool {
 /** Whether a label of up to {@link MAX_WORDS} capitalized words starts here. */
 function startsTitle(at: usize): bool {
   let word = at;
-  for (let words = 0; words < MAX_WORDS && isUpperAt(word); words++) {
+  for (let words = 0; words < MAX_WORDS && isUpper(byteAt(word)); words++) {
     if (startsLabel(word)) return true;
     word = endOfKey(word) + 1;
     if (byteAt(word - 1) != SPACE) break;
@@ -73,7 +67,7 @@ function endsClause(at: usize): bool {
   if (isSeparator(byte)) return following <= SPACE || startsLabel(at + 1);
   if (byte == DOT || byte == EXCLAMATION) {
     const initial = at - 1 - usize(byteAt(at - 1) - 0x61 < 26);
-    return following <= SPACE && byteAt(at - 1) != DOT && !(isUpperAt(initial) && !isWordByte(byteAt(initial - 1)));
+    return following <= SPACE && byteAt(at - 1) != DOT && !(isUpper(byteAt(initial)) && !isWordByte(byteAt(initial - 1)));
   }
   if (byte != SPACE) return byte == TAB;
   const isAfterGap = byteAt(at - 1) == SPACE || followsLoneNumber(at);
@@ -82,15 +76,10 @@ function endsClause(at: usize): bool {
   return (isKeyStart(byteAt(next)) && startsPair(next)) || (isBetweenClauses(next) && startsLabel(next));
 }
 
-@inline
-function isLetterAt(at: usize): bool {
-  return (byteAt(at) | 0x20) - 0x61 < 26;
-}
-
 /** Whether the text from `start` to `end` is one of `words`, in any case. */
 function isWord(start: usize, end: usize, words: string): bool {
   if (end - start > MAX_WORD_BYTES) return false;
-  for (let at = start; at < end; at++) if (!isLetterAt(at)) return false;
+  for (let at = start; at < end; at++) if (!isLetter(byteAt(at))) return false;
   return isListed(start, end, words, 0x20);
 }
 
@@ -168,7 +157,7 @@ function endOfNumberBeforeGap(value: usize): usize {
   while (end - value < MAX_NUMBER_BYTES && (isDigit(byteAt(end)) || byteAt(end) == DOT)) end++;
   if (isGapAt(end)) return end;
   const unit = end + usize(byteAt(end) == SPACE);
-  for (end = unit; end - unit < MAX_UNIT_BYTES && isLetterAt(end); ) end++;
+  for (end = unit; end - unit < MAX_UNIT_BYTES && isLetter(byteAt(end)); ) end++;
   return end > unit && isGapAt(end) ? end : 0;
 }
 
@@ -180,7 +169,7 @@ export function precedesStatement(value: usize): bool {
 function endOfValue(key: usize, keyEnd: usize, value: usize): usize {
   if (takesRest(key, keyEnd, value)) return textEnd;
   if (precedesStatement(value)) return endOfNumberBeforeGap(value);
-  return endOfClause(value, isLetterAt(value) && isWord(key, keyEnd, "statement stmt query sql ") && startsWithVerb(value, SQL_VERBS));
+  return endOfClause(value, isLetter(byteAt(value)) && isWord(key, keyEnd, "statement stmt query sql ") && startsWithVerb(value, SQL_VERBS));
 }
 
 /** Keeps the unquoted value at `start` of the label from `key` to `keyEnd`. */

@@ -1,8 +1,8 @@
 /** Skips the words that cannot be a level, 16 bytes at a time. Most words in a message are not levels. */
 
-import { isLetter } from "./ascii";
+import { isLetter, isWordByte } from "./ascii";
 import { within } from "./bytes";
-import { isWordByte, spanAddress } from "./vector";
+import { spanAddress } from "./vector";
 
 const HASH_BITS: u32 = 12;
 /** One bit for each hash of the first three letters of a name. */

@@ -1,7 +1,7 @@
 /** Finds log levels and headers within messages. */
 
-import { isLetter } from "./ascii";
-import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
+import { afterBlanks, isLetter, isWordByte } from "./ascii";
+import { i64At, isNull, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 import { addCandidates, nextCandidate } from "./level-candidates";
 import { isLevelName } from "./message-prefix";
 import { findTime, timeEnd, timeStart } from "./time-layouts";
@@ -343,9 +343,4 @@ function afterSeparator(start: usize, end: usize): usize {
   const next = byteAt(text, start, end);
   if (text > at + 1) return isColonOrBar(next) || next == 0x3e ? at : text;
   return isColonOrBar(byte) && (isLetter(next) || next == 0x5b) ? text : at;
-}
-
-function afterBlanks(at: usize, end: usize): usize {
-  while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;
-  return at;
 }

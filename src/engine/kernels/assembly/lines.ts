@@ -1,6 +1,6 @@
 /** Splits text into lines. This is the only pass that reads every byte. */
 
-import { bitsOfBlock, findByte } from "./bytes";
+import { bitsOfBlock, findByte, withoutReturn } from "./bytes";
 import { setI64, setNull, Vector } from "./vector";
 
 const BLOCK_BYTES: usize = 64;
@@ -162,8 +162,7 @@ function matchesIn(low: v128, high: v128, byte: v128): u64 {
 
 @inline
 export function storeLine(out: usize, start: usize, end: usize): void {
-  const withoutReturn = end - usize(u32(end > start) & u32(load<u8>(end - 1) == 0x0d));
-  store<u64>(out, u64(start) | (u64(withoutReturn) << 32));
+  store<u64>(out, u64(start) | (u64(withoutReturn(start, end)) << 32));
 }
 
 /** Returns the address of the first newline in [from, end), or `end`. */

@@ -1,7 +1,7 @@
 /** Turns the elements of lists into rows. A list is a valid JSON array. */
 
 import { endOfValue, nextItem } from "./json-syntax";
-import { boolAt, copyNulls, i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { boolAt, copyNulls, i64At, isNull, setBool, setI64, setNull, setSpan, spanAddress, spanLength, Vector } from "./vector";
 
 @unmanaged
 export class ElementCursor {
@@ -33,8 +33,7 @@ export function listElements(cursor: ElementCursor, lists: Vector, live: usize, 
     }
     const after = at == 0 ? 0 : endOfValue(at, end);
     store<u32>(parents + (count << 2), row);
-    setI64(elements, count, spanOf(at, u32(after - at)));
-    setNull(elements, count, u32(at == 0));
+    setSpan(elements, count, at, after, u32(at == 0));
     setI64(ordinals, count, ++ordinal);
     setNull(ordinals, count++, u32(at == 0));
     if (at != 0) at = nextItem(after, end);

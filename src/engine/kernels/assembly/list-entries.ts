@@ -4,7 +4,7 @@
  */
 
 import { copyBytes } from "./bytes";
-import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setSpan, spanAddress, spanLength, Vector } from "./vector";
 
 export const LOCATION_BYTES: u32 = 43;
 const OFFSET_DIGITS: u32 = 11;
@@ -41,8 +41,7 @@ export function composeEntries(locations: usize, values: Vector, target: usize, 
       copyBytes(top, spanAddress(value), spanLength(value));
       top += spanLength(value);
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, 0);
+    setSpan(out, row, start, top, 0);
   }
 }
 

@@ -1,6 +1,6 @@
 /** `IN` lists. Long lists use a hash table. Short lists have no slots, and are scanned linearly. */
 
-import { equalBytes } from "./bytes";
+import { equalSpans } from "./bytes";
 import { hashOf } from "./hash";
 import { i64At, isNull, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
 
@@ -68,11 +68,6 @@ export function integersIn(column: Vector, list: ValueList, out: Vector, rows: u
   }
 }
 
-@inline
-function isSame(left: u64, right: u64): bool {
-  return spanLength(left) == spanLength(right) && equalBytes(spanAddress(left), spanAddress(right), spanLength(left));
-}
-
 export function stringsIn(column: Vector, list: ValueList, out: Vector, rows: u32): void {
   const entries = list.entries;
   const lastSlot = list.slotCount - 1;
@@ -82,12 +77,12 @@ export function stringsIn(column: Vector, list: ValueList, out: Vector, rows: u3
       const value = u64(i64At(column, row));
       if (list.slotCount == 0) {
         for (let at: u32 = 0; at < list.count && found == 0; at++) {
-          found = u32(isSame(load<u64>(entries + (usize(at) << 3)), value));
+          found = u32(equalSpans(load<u64>(entries + (usize(at) << 3)), value));
         }
       } else {
         let slot = stringSlot(list, value);
         let entry = load<u32>(list.slots + (usize(slot) << 2));
-        while (entry != 0 && !isSame(load<u64>(entries + (usize(entry - 1) << 3)), value)) {
+        while (entry != 0 && !equalSpans(load<u64>(entries + (usize(entry - 1) << 3)), value)) {
           slot = (slot + 1) & lastSlot;
           entry = load<u32>(list.slots + (usize(slot) << 2));
         }

@@ -116,7 +116,7 @@ function mergeLocations(groups: usize, sources: usize, count: u32, offset: u32, 
   }
 }
 
-/** Writes consecutive positions, starting with `first`, for the rows of a previous stage. */
+/** Writes consecutive positions, starting with `first`, for the rows of a previous stage or of a columnar file. */
 export function positionRows(first: i64, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) store<i64>(out.values + (usize(row) << 3), first + i64(row));
   memory.fill(out.nulls, 0, rows);

@@ -2,7 +2,7 @@
  * Parses logfmt: space-separated `key=value` pairs. A value may be enclosed in double quotes, with backslash escapes.
  */
 
-import { isCloser, isOpener } from "./ascii";
+import { EQUALS, isCloser, isOpener, QUOTE } from "./ascii";
 import { hashKey } from "./hash";
 import { isRecording, recordValue, stopRecording, STRING, WORD } from "./key-graph";
 import { parseLines } from "./key-graph-walk";
@@ -12,8 +12,6 @@ import { ABSENT, findEntry, NONE, NULL_VALUE, RecordProgram, setSlot, slotAt, ta
 import { beginList, endList, isListing, listValue } from "./token-list";
 import { i64At, spanAddress } from "./vector";
 
-const EQUALS: u8 = 0x3d;
-const QUOTE: u8 = 0x22;
 /** For the key graph: the parser is in the same state after every value. */
 const AFTER_VALUE: u64 = 1;
 

@@ -1,6 +1,6 @@
 /** SQL three-valued logic, conditional expressions and row selection. */
 
-import { boolAt, bytesAt, copyNulls, i64At, isNull, nullsAt, pairAt, setBool, setI64, setNull, truthsAt, Vector } from "./vector";
+import { boolAt, bytesAt, copyNulls, i64At, isNull, nullsAt, pairAt, setBool, setNull, truthsAt, Vector } from "./vector";
 
 export function andBools(left: Vector, right: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 16) {

@@ -3,10 +3,8 @@
 import { equalBytes, equalKeys } from "./bytes";
 import { hashOf } from "./hash";
 import { i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
+import { BOOL, DOUBLE, TEXT } from "./write-values";
 
-const STRING: u32 = 0;
-const BOOL: u32 = 3;
-const DOUBLE: u32 = 4;
 /** A smaller table stays in the CPU's caches. */
 const MIN_PREFETCHED_ROWS: u32 = 4096;
 /** Rows whose candidates are prefetched together. Those of a whole batch would leave the cache before they are compared. */
@@ -31,7 +29,7 @@ export class LookupTable {
 
 @inline
 function isString(table: LookupTable, column: u32): bool {
-  return load<u32>(table.types + (usize(column) << 2)) == STRING;
+  return load<u32>(table.types + (usize(column) << 2)) == TEXT;
 }
 
 /** Returns a value in batch layout: a string's span has its real address. */

@@ -1,9 +1,9 @@
 /** Computes `_pattern`: the first line of a message, with its variables replaced by `<*>`. docs/investigate.md summarizes the rules. */
 
-import { COLON, COMMA, isHex, SLASH, SPACE } from "./ascii";
+import { COLON, COMMA, isHex, isWordByte, SLASH, SPACE } from "./ascii";
 import { copyBytes } from "./bytes";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
-import { i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setSpan, spanAddress, spanLength, Vector } from "./vector";
 import { writeInteger } from "./write-values";
 
 /** Messages differ near their start, so a longer pattern is cut. @shared */
@@ -238,7 +238,6 @@ export function maskPatterns(message: Vector, method: Vector, status: Vector, ta
       const span = u64(i64At(message, row));
       top = maskMessage(spanAddress(span), spanAddress(span) + spanLength(span), pattern);
     }
-    setI64(out, row, spanOf(pattern, u32(top - pattern)));
-    setNull(out, row, isRequest ? 0 : isNull(message, row));
+    setSpan(out, row, pattern, top, isRequest ? 0 : isNull(message, row));
   }
 }

@@ -3,12 +3,10 @@
  */
 
 import { partialWord } from "./hash";
-import { isDigit } from "./ascii";
+import { afterDigits, isWordByte } from "./ascii";
 import { bitsOfEither } from "./bytes";
 import { failLine } from "./tokens";
-import { isWordByte, setNoToken, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED, setNoToken, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** Stores [from, to), or NULL if that is empty, and advances the cursor to `next`. */
 @inline
@@ -185,8 +183,7 @@ function endOfWord(from: usize, end: usize): usize {
 /** Returns the address after a bracketed process ID such as `[17]`, or `at` if there is none. */
 function endOfPid(at: usize, end: usize): usize {
   if (at >= end || load<u8>(at) != 0x5b) return at;
-  let next = at + 1;
-  while (next < end && isDigit(load<u8>(next))) next++;
+  const next = afterDigits(at + 1, end);
   return next > at + 1 && next < end && load<u8>(next) == 0x5d ? next + 1 : at;
 }
 

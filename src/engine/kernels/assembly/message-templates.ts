@@ -1,9 +1,9 @@
 /** Computes `message_template`. */
 
-import { COLON, DASH, isDigit, QUOTE, SPACE } from "./ascii";
+import { COLON, DASH, isDigit, isWordByte, QUOTE, SPACE } from "./ascii";
 import { copyBytes } from "./bytes";
 import { endOfDate, endOfValue } from "./template-values";
-import { copyNulls, i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** Messages differ near their start, so the rest, such as a stack trace, is dropped. @shared MAX_TEMPLATED_LENGTH */
 const MAX_LENGTH: u32 = 500;

@@ -1,11 +1,8 @@
 /** Finds the strings that almost equal one of a few constants. `constants` is an array of `count` spans. */
 
-import { isLetter } from "./ascii";
+import { COMMA, isLetter, SPACE } from "./ascii";
 import { equalBytes, findByte } from "./bytes";
 import { spanAddress, spanLength, Vector } from "./vector";
-
-const COMMA: u8 = 0x2c;
-const SPACE: u8 = 0x20;
 
 /** Returns one of 64 bits, which is the same for strings that differ only in case. */
 @inline

@@ -7,6 +7,7 @@
  * contains a sampled gram, so the cost does not depend on the number of needles.
  */
 
+import { maskOfPair } from "./bytes";
 import { findEscape, NeedleAlphabet } from "./escapes";
 import { copyNulls, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
@@ -110,7 +111,7 @@ function findOne(from: usize, end: usize, needle: Needle): usize {
     const hits2 = v128.and(equalAt(left + 32, firstByte, firstMask), equalAt(right + 32, secondByte, secondMask));
     const hits3 = v128.and(equalAt(left + 48, firstByte, firstMask), equalAt(right + 48, secondByte, secondMask));
     if (!v128.any_true(v128.or(v128.or(hits0, hits1), v128.or(hits2, hits3)))) continue;
-    for (let hits = bitsOf(hits0, hits1) | (bitsOf(hits2, hits3) << 32); hits != 0; hits &= hits - 1) {
+    for (let hits = u64(maskOfPair(hits0, hits1)) | (u64(maskOfPair(hits2, hits3)) << 32); hits != 0; hits &= hits - 1) {
       const match = at + usize(ctz(hits));
       if (isAt(match, end, needle)) return match;
     }
@@ -148,10 +149,4 @@ function isAt(at: usize, end: usize, needle: Needle): bool {
 @inline
 function equalAt(at: usize, bytes: v128, masks: v128): v128 {
   return i8x16.eq(v128.and(v128.load(at), masks), bytes);
-}
-
-/** Combines two comparison results into a 32-bit mask. */
-@inline
-function bitsOf(low: v128, high: v128): u64 {
-  return u64(u32(i8x16.bitmask(low)) | (u32(i8x16.bitmask(high)) << 16));
 }

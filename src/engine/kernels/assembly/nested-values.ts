@@ -3,14 +3,12 @@
  * the rows that are not live. `target` must hold the strings and 4 bytes per row; for `jsonLists`, six times the strings.
  */
 
-import { afterDigits, COMMA, QUOTE } from "./ascii";
-import { bitsOf, copyRun } from "./bytes";
-import {
-  byteAt, CLOSE_ARRAY, endOfValue, isValidJson, nextItem, OPEN_ARRAY, OPEN_OBJECT, skipSpace, takeNumber, valueAfter,
-} from "./json-syntax";
+import { afterDigits, CLOSE_BRACKET, COMMA, OPEN_BRACE, OPEN_BRACKET, QUOTE } from "./ascii";
+import { appendRun, bitsOf } from "./bytes";
+import { byteAt, endOfValue, isValidJson, nextItem, skipSpace, takeNumber, valueAfter } from "./json-syntax";
 import { BRACKETS, prefixXor, STRING_ENDS } from "./record-values";
 import { unescapeJson } from "./values";
-import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setI64, setNull, setText, spanAddress, spanLength, Vector } from "./vector";
 import { writeEscaped } from "./write-strings";
 import { writeByte } from "./write-values";
 
@@ -27,12 +25,6 @@ function startAt(text: Vector, row: u32): usize {
 @inline
 function endAt(text: Vector, row: u32): usize {
   return startAt(text, row) + spanLength(u64(i64At(text, row)));
-}
-
-@inline
-function setText(out: Vector, row: u32, start: usize, end: usize): void {
-  store<u64>(out.values + (row << 3), spanOf(start, u32(end - start)));
-  store<u8>(out.nulls + row, 0);
 }
 
 function setAllNull(out: Vector, rows: u32): void {
@@ -54,24 +46,18 @@ export function jsonLists(text: Vector, live: usize, target: usize, out: Vector,
     if (!isPresent(text, live, row)) continue;
     const start = startAt(text, row);
     const end = endAt(text, row);
-    const isNested = (byteAt(start, end) | 0x20) == OPEN_OBJECT && isValidJson(start, end, top);
-    if (isNested && byteAt(start, end) == OPEN_ARRAY) {
+    const isNested = (byteAt(start, end) | 0x20) == OPEN_BRACE && isValidJson(start, end, top);
+    if (isNested && byteAt(start, end) == OPEN_BRACKET) {
       setText(out, row, start, end);
       continue;
     }
     const list = top;
-    store<u8>(top++, OPEN_ARRAY);
+    store<u8>(top++, OPEN_BRACKET);
     const isJson = isNested || (end > start && takeNumber(start, end) == end);
-    top = isJson ? append(top, start, end) : writeByte(writeEscaped(writeByte(top, QUOTE), start, end), QUOTE);
-    store<u8>(top++, CLOSE_ARRAY);
+    top = isJson ? appendRun(top, start, u32(end - start)) : writeByte(writeEscaped(writeByte(top, QUOTE), start, end), QUOTE);
+    store<u8>(top++, CLOSE_BRACKET);
     setText(out, row, list, top);
   }
-}
-
-@inline
-function append(top: usize, start: usize, end: usize): usize {
-  copyRun(top, start, u32(end - start));
-  return top + (end - start);
 }
 
 function lengthOf(start: usize, end: usize): i64 {
@@ -88,7 +74,7 @@ export function jsonLengths(text: Vector, live: usize, target: usize, out: Vecto
     const start = startAt(text, row);
     const end = endAt(text, row);
     setNull(out, row, 0);
-    if (byteAt(start, end) == OPEN_ARRAY && isValidJson(start, end, target)) setI64(out, row, lengthOf(start, end));
+    if (byteAt(start, end) == OPEN_BRACKET && isValidJson(start, end, target)) setI64(out, row, lengthOf(start, end));
   }
 }
 
@@ -127,9 +113,9 @@ function collect(start: usize, end: usize, path: usize, pathEnd: usize, flattens
   for (let at = start; at < end; ) {
     const byte = u32(load<u8>(at));
     const isLeaf = path >= pathEnd;
-    if (byte <= 0x20 || byte == COMMA || byte == CLOSE_ARRAY || (byte == OPEN_ARRAY && (flattens || !isLeaf))) {
+    if (byte <= 0x20 || byte == COMMA || byte == CLOSE_BRACKET || (byte == OPEN_BRACKET && (flattens || !isLeaf))) {
       at++;
-    } else if (byte == OPEN_OBJECT && !isLeaf) {
+    } else if (byte == OPEN_BRACE && !isLeaf) {
       let key = nextItem(at++, end);
       for (; key != 0; key = nextItem(at, end)) {
         const keyEnd = endOfValue(key, end);
@@ -137,7 +123,7 @@ function collect(start: usize, end: usize, path: usize, pathEnd: usize, flattens
         const mayMatch = ((load<u8>(key, 1) ^ load<u8>(path)) & ~0x20) == 0 || load<u8>(key, 1) == 0x5c || keyEnd == key + 2;
         const rest = mayMatch ? matchKey(key + 1, keyEnd - 1, path, pathEnd, true, top) : 0;
         at = endOfValue(value, end);
-        if (rest == pathEnd && u32(load<u8>(value)) != OPEN_ARRAY) top = appendValue(top, value, at);
+        if (rest == pathEnd && u32(load<u8>(value)) != OPEN_BRACKET) top = appendValue(top, value, at);
         else if (rest == pathEnd || (rest != 0 && load<u8>(rest) == 0x2e)) top = collect(value, at, rest + 1, pathEnd, flattens, top);
       }
       at = skipSpace(at, end) + 1;
@@ -183,7 +169,7 @@ function collectKey(start: usize, end: usize, key: usize, length: u32, target: u
       const colon = skipSpace(name + length + 1, end);
       if (load<u8>(colon) != 0x3a) continue;
       const value = skipSpace(colon + 1, end);
-      if (u32(load<u8>(value)) == OPEN_ARRAY) return 0;
+      if (u32(load<u8>(value)) == OPEN_BRACKET) return 0;
       top = appendValue(top, value, endOfValue(value, end));
     }
     depth += popcnt(opens) - popcnt(closes);
@@ -196,7 +182,7 @@ function appendValue(top: usize, start: usize, end: usize): usize {
   if (isNullValue(start)) return top;
   store<u8>(top, COMMA);
   collected++;
-  return append(top + 1, start, end);
+  return appendRun(top + 1, start, u32(end - start));
 }
 
 /** The number of values that {@link collect} has appended. */
@@ -216,7 +202,7 @@ export function jsonMembers(text: Vector, valid: Vector, path: usize, pathLength
     const start = startAt(text, row);
     const end = endAt(text, row);
     const first = byteAt(start, end);
-    if (!(first == OPEN_ARRAY || (first == OPEN_OBJECT && pathLength > 0))) continue;
+    if (!(first == OPEN_BRACKET || (first == OPEN_BRACE && pathLength > 0))) continue;
     if (i64At(valid, row) != i64At(text, row) && !isValidJson(start, end, top)) continue;
     const list = top;
     collected = 0;
@@ -229,9 +215,9 @@ export function jsonMembers(text: Vector, valid: Vector, path: usize, pathLength
       if (collected == 1) setText(out, row, list + 1, top);
       continue;
     }
-    store<u8>(list, OPEN_ARRAY);
+    store<u8>(list, OPEN_BRACKET);
     top = max(top, list + 1);
-    store<u8>(top++, CLOSE_ARRAY);
+    store<u8>(top++, CLOSE_BRACKET);
     setText(out, row, list, top);
   }
 }
@@ -269,7 +255,7 @@ export function jsonKinds(json: Vector, live: usize, out: Vector, rows: u32): vo
     const end = endAt(json, row);
     const start = startAt(json, row) + usize(load<u8>(startAt(json, row)) == 0x2d);
     const byte = u32(load<u8>(start));
-    let kind = byte == 0x74 || byte == 0x66 ? 1 : byte == OPEN_ARRAY ? 6 : 2;
+    let kind = byte == 0x74 || byte == 0x66 ? 1 : byte == OPEN_BRACKET ? 6 : 2;
     if (byte - 0x30 < 10) {
       const digits = end - start + usize(byte == 0x39);
       kind = afterDigits(start, end) < end ? 5 : digits <= 16 ? 4 : digits <= 19 ? 3 : 2;
@@ -318,8 +304,8 @@ export function extractJsonStrings(text: Vector, steps: usize, stepCount: u32, l
     if (isValidJson(at, end, top)) {
       for (let step = steps; at != 0 && step < steps + 12 * stepCount; step += 12) {
         const key = usize(load<u32>(step));
-        if (byteAt(at, end) == OPEN_ARRAY) at = elementOf(at, end, load<i32>(step, 8));
-        else at = byteAt(at, end) == OPEN_OBJECT && key != 0 ? memberOf(at, end, key, key + load<u32>(step, 4), top) : 0;
+        if (byteAt(at, end) == OPEN_BRACKET) at = elementOf(at, end, load<i32>(step, 8));
+        else at = byteAt(at, end) == OPEN_BRACE && key != 0 ? memberOf(at, end, key, key + load<u32>(step, 4), top) : 0;
       }
       if (at == 0) continue;
       const after = endOfValue(at, end);

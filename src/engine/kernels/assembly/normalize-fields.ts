@@ -1,13 +1,9 @@
 /** Derives normalized fields from raw ones. See formats/model/text-derivation.ts. */
 
-import { COLON, COMMA, DASH, hexAt, isDigit, PERCENT, PLUS, QUOTE, SPACE } from "./ascii";
+import { afterDigits, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, hexAt, isDigit, OPEN_BRACKET, PERCENT, PLUS, QUOTE, SPACE } from "./ascii";
 import { copyBytes, equalBytes } from "./bytes";
 import { parseTime, timeEnd } from "./time-layouts";
 import { f64At, i64At, isNull, setF64, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
-
-const POINT: u32 = 0x2e;
-const OPEN: u32 = 0x5b;
-const CLOSE: u32 = 0x5d;
 
 @inline
 function isSeparator(byte: u32): bool {
@@ -49,8 +45,7 @@ function setAddress(out: Vector, row: u32, start: usize, end: usize): void {
     return;
   }
   while (colon < end && load<u8>(colon) != COLON) colon++;
-  let at = colon + 1;
-  while (at < end && isDigit(load<u8>(at))) at++;
+  const at = afterDigits(colon + 1, end);
   const hasPort = colon > start && at == end && at > colon + 1;
   setI64(out, row, spanOf(start, u32((hasPort ? colon : end) - start)));
   setNull(out, row, 0);
@@ -93,9 +88,9 @@ export function stripHostNames(text: Vector, rows: u32): void {
 }
 
 function stripPort(text: Vector, row: u32, start: usize, end: usize): void {
-  const isBracketed = u32(load<u8>(start)) == OPEN;
+  const isBracketed = u32(load<u8>(start)) == OPEN_BRACKET;
   const first = start + usize(isBracketed);
-  const stop = isBracketed ? CLOSE : COLON;
+  const stop = isBracketed ? CLOSE_BRACKET : COLON;
   let hasColon = false;
   let last = first;
   for (; last < end && load<u8>(last) != stop; last++) {
@@ -177,7 +172,7 @@ export function divideIntegerTokens(tokens: Vector, divisor: f64, out: Vector, r
     const span = isNull(out, row) != 0 ? 0 : u64(i64At(tokens, row));
     const end = spanAddress(span) + spanLength(span);
     let at = spanAddress(span);
-    while (at < end && load<u8>(at) != POINT) at++;
+    while (at < end && load<u8>(at) != DOT) at++;
     if (at == end) setF64(out, row, f64At(out, row) / divisor);
   }
 }
@@ -272,7 +267,7 @@ function microsOf(start: usize, end: usize, isInteger: u32): i64 {
   if (at == start || micros >= MAX_VALUE) return -1;
   micros *= MICROS;
   if (at == end) return micros;
-  if (isInteger != 0 || load<u8>(at) != POINT || at + 1 == end) return -1;
+  if (isInteger != 0 || load<u8>(at) != DOT || at + 1 == end) return -1;
   at++;
   let unit = MICROS;
   while (at < end && isDigit(load<u8>(at))) {

@@ -5,7 +5,7 @@
  */
 
 import { compareBytes, equalKeys, sharedBytes } from "./bytes";
-import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
+import { GroupTable, rowBytes, rowKey } from "./group-table";
 import { sortByRank } from "./sort-ranks";
 import { spanAddress, spanLength } from "./vector";
 
@@ -19,7 +19,7 @@ const SUM: u32 = 3;
 export const DESCENDING: u32 = 1;
 const NULLS_FIRST: u32 = 2;
 
-const SIGN_BIT: u64 = 0x8000000000000000;
+export const SIGN_BIT: u64 = 0x8000000000000000;
 const LAST_RANK: u64 = 0xffffffffffffffff;
 export const KEY_BYTES: usize = 16;
 /** Length of the initial runs, which are sorted by insertion sort. */

@@ -1,7 +1,7 @@
 /** Encodes several columns as one string per row. See functions/scalar/packing.ts for the encoding. */
 
 import { QUOTE } from "./ascii";
-import { boolAt, f64At, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { boolAt, f64At, i64At, isNull, setSpan, spanAddress, spanLength, Vector } from "./vector";
 import { writeJson } from "./write-strings";
 import { BOOL, DOUBLE, TEXT, writeByte, writeFixed, writeInteger, writeWord } from "./write-values";
 
@@ -21,8 +21,7 @@ export function packColumns(columns: usize, count: u32, live: usize, target: usi
       }
       store<u8>(top++, 0x5d);
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, 0);
+    setSpan(out, row, start, top, 0);
   }
 }
 

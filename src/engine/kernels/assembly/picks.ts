@@ -4,8 +4,9 @@
  */
 
 import { MASKS } from "./bytes";
+import { parseDigitWord } from "./integers";
 import { ABSENT, NESTED, NULL_VALUE, TEXT } from "./records";
-import { parseTime, timeEnd, UTC_MILLIS_BYTES, utcMillisAt } from "./time-layouts";
+import { NO_TIME, parseTime, timeEnd, UTC_MILLIS_BYTES, utcMillisAt } from "./time-layouts";
 import { i64At, isNull, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const LANES = memory.data<u32>([0, 1, 2, 3]);
@@ -74,7 +75,6 @@ export function pickTexts(tokens: Vector, kinds: usize, selection: usize, count:
 
 /** `ANY` in time-layouts.ts. */
 const ANY_LAYOUT: u32 = 8;
-const NO_TIME = i64.MIN_VALUE;
 const ZEROS: u64 = 0x3030303030303030;
 
 /**
@@ -137,15 +137,6 @@ function areDigits(word: u64): bool {
   return (((digits + 0x7676767676767676) | digits) & 0x8080808080808080) == 0;
 }
 
-/** Returns the value of eight ASCII digits. */
-@inline
-function valueOfDigits(word: u64): i64 {
-  let value = word ^ ZEROS;
-  value = (value * 10 + (value >> 8)) & 0x00ff00ff00ff00ff;
-  value = (value * 100 + (value >> 16)) & 0x0000ffff0000ffff;
-  return i64((value * 10000 + (value >> 32)) & 0xffffffff);
-}
-
 /**
  * Parses a Unix time that starts with eight digits: 10, 13, 16 or 19 digits, or 10 and a fraction. In every unit, the
  * first 16 digits are the microseconds.
@@ -161,7 +152,7 @@ function epochOf(start: usize, length: u32): i64 {
   low = (low & kept) | (ZEROS & ~kept);
   if (!areDigits(low)) return NO_TIME;
   for (let at = start + 16; at < start + length; at++) if (u32(load<u8>(at)) - 0x30 > 9) return NO_TIME;
-  return valueOfDigits(load<u64>(start)) * 100000000 + valueOfDigits(low);
+  return i64(parseDigitWord(load<u64>(start) ^ ZEROS) * 100000000 + parseDigitWord(low ^ ZEROS));
 }
 
 /** Copies the tokens, other than objects, that are later in their record than those in `out`. */

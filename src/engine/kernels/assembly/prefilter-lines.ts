@@ -3,10 +3,11 @@
  * are counted but never split.
  */
 
+import { NEWLINE } from "./ascii";
+import { lanesOf } from "./bytes";
 import { findNewline, LineSplit, storeLine } from "./lines";
 import { findNeedles, NeedleSet } from "./needles";
 
-const NEWLINE: i8 = 0x0a;
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const NEWLINES = memory.data<u8>([0x0a]);
 /** Number of 64-byte blocks after which the 8-bit newline counters could overflow. */
@@ -96,11 +97,6 @@ export function countNewlines(from: usize, end: usize): u32 {
 }
 
 @inline
-function newlinesAt(at: usize): u32 {
-  return u32(i8x16.bitmask(i8x16.eq(v128.load(at), i8x16.splat(NEWLINE))));
-}
-
-@inline
 function sumOfBytes(bytes: v128): u32 {
   const sums = i32x4.extadd_pairwise_i16x8_u(i16x8.extadd_pairwise_i8x16_u(bytes));
   return u32(
@@ -122,7 +118,7 @@ function lastNewline(from: usize, end: usize): usize {
   let at = end;
   while (at >= from + 16) {
     at -= 16;
-    const hits = newlinesAt(at);
+    const hits = lanesOf(v128.load(at), NEWLINE);
     if (hits != 0) return at + 31 - usize(clz(hits));
   }
   while (at > from) {

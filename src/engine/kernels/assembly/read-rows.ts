@@ -4,10 +4,7 @@ import { copyBytes } from "./bytes";
 import { GroupTable, rowBytes, rowKey } from "./group-table";
 import { RowOrder, stringOf } from "./order-rows";
 import { spanOf, spanLength } from "./vector";
-
-const STRING: u32 = 0;
-const BOOL: u32 = 3;
-const DOUBLE: u32 = 4;
+import { BOOL, DOUBLE, TEXT } from "./write-values";
 
 /** Accumulator kinds, as in rank-rows.ts. */
 const COUNT: u32 = 0;
@@ -64,7 +61,7 @@ export function readKeys(
     const row = usize(load<u32>(rows + (index << 2)));
     const missing = isMissing(row, bit);
     store<u8>(nulls + index, u8(missing));
-    if (type == STRING) {
+    if (type == TEXT) {
       const text = missing ? 0 : stringOf(order, table, row, keyIndex);
       const length = spanLength(text);
       store<u64>(values + (index << 3), spanOf(base + (top - texts), length));

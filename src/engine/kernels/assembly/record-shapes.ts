@@ -1,11 +1,11 @@
 /** Tests whether a line starts a record. formats/lines/record-shapes.ts has the shapes and the rules. */
 
-import { isDigitAt, isLetter } from "./ascii";
+import { ESCAPE, isDigitAt, isLetter, isWordByte } from "./ascii";
 import { findByte } from "./bytes";
-import { cleanText, COLORS, ESCAPE } from "./clean-text";
+import { cleanText, COLORS } from "./clean-text";
 import { monthOf } from "./timestamps";
 import { isHeader } from "./unread-values";
-import { isWordByte, lowBytes } from "./vector";
+import { lowBytes } from "./vector";
 
 /**
  * Patterns for lines that start a record. Followed by:

@@ -2,7 +2,7 @@
 
 import { QUESTION, SPACE } from "./ascii";
 import { afterLast, findByte } from "./bytes";
-import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setI64, setNull, setText, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** `HTTP/` as a little-endian word. */
 const HTTP_PREFIX: u64 = 0x2f50545448;
@@ -71,17 +71,11 @@ export function splitRequestsFast(
     const version = (load<u32>(end - 4) ^ VERSION_TEMPLATE) & 0xf0fff0ff;
     if ((((load<u64>(urlEnd) ^ SPACE_AND_HTTP) & SIX_BYTES) | u64(version)) != 0) break;
     const methodEnd = start + 3 + isLonger;
-    if (changetype<usize>(url) != 0) storeString(url, row, methodEnd + 1, urlEnd);
-    if (changetype<usize>(method) != 0) storeString(method, row, start, methodEnd);
-    if (changetype<usize>(protocol) != 0) storeString(protocol, row, urlEnd + 1, end);
+    if (changetype<usize>(url) != 0) setText(url, row, methodEnd + 1, urlEnd);
+    if (changetype<usize>(method) != 0) setText(method, row, start, methodEnd);
+    if (changetype<usize>(protocol) != 0) setText(protocol, row, urlEnd + 1, end);
   }
   return row;
-}
-
-@inline
-function storeString(column: Vector, row: u32, start: usize, end: usize): void {
-  store<u64>(column.values + (usize(row) << 3), spanOf(start, u32(end - start)));
-  store<u8>(column.nulls + usize(row), 0);
 }
 
 /**

@@ -21,15 +21,6 @@ class SideRowMemo {
   missedIndexes: usize;
 }
 
-/** Records the group of each selected row. `groups` is indexed by position in the selection. */
-export function setMemoGroups(memo: SideRowMemo, selection: usize, groups: usize, count: u32): void {
-  const groupOfRow = memo.groupOfRow;
-  for (let at: u32 = 0; at < count; at++) {
-    const row = load<u32>(selection + (usize(at) << 2));
-    store<u32>(groupOfRow + (usize(row) << 2), load<u32>(groups + (usize(at) << 2)));
-  }
-}
-
 @inline
 function entryOf(entries: usize, shift: u32, key: i64, group: u32): usize {
   const mixed = (u64(key) ^ (u64(group) << 32)) * 0x9e3779b97f4a7c15;

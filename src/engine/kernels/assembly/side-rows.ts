@@ -6,11 +6,11 @@
 import { copyBytes, equalKeys } from "./bytes";
 import { GroupTable, Probe, rowBytes, rowKey } from "./group-table";
 import { hashKey, hashOf } from "./hash";
+import { SIGN_BIT } from "./order-rows";
 import { sortByDigits, sortByRank } from "./sort-ranks";
 import { compareRows } from "./sort-rows";
 import { spanAddress, spanLength, spanOf } from "./vector";
 
-const SIGN_BIT: u64 = 0x8000000000000000;
 /** Offset of the group row's address in an entry. */
 const ENTRY_GROUP: u32 = 12;
 const LINK_BATCH: usize = 256;

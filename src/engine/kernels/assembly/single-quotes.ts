@@ -1,7 +1,6 @@
 /** Rewrites `key='value'` with double quotes, for the logfmt parser. See formats/model/cleanup.ts. */
 
-import { APOSTROPHE, BACKSLASH, EQUALS, NEWLINE, QUOTE, SPACE } from "./ascii";
-import { isWordByte } from "./vector";
+import { APOSTROPHE, BACKSLASH, EQUALS, isKeyByte, NEWLINE, QUOTE, SPACE } from "./ascii";
 
 /** The end of the text counts as a newline. */
 @inline
@@ -11,9 +10,8 @@ function byteAt(at: usize, end: usize): u32 {
 
 function startsWithPair(start: usize, end: usize): bool {
   let at = start;
-  let byte = byteAt(at, end);
-  while (isWordByte(byte) || byte == 0x5f || byte == 0x2e || byte == 0x40 || byte == 0x2d) byte = byteAt(++at, end);
-  return at > start && byte == EQUALS;
+  while (isKeyByte(byteAt(at, end))) at++;
+  return at > start && byteAt(at, end) == EQUALS;
 }
 
 /** Returns 0 unless the value is in single quotes. */

@@ -3,7 +3,8 @@
  * break or a tag. Such records are the same wherever the anchors of formats/lines/xml-elements.ts are. The host divides the rest.
  */
 
-import { GREATER, isSpace, LESS, NEWLINE, RETURN, SLASH } from "./ascii";
+import { afterBlanks, GREATER, isSpace, LESS, NEWLINE, RETURN, SLASH } from "./ascii";
+import { maskOfPair } from "./bytes";
 import { has, textEnd, useRange } from "./field-text";
 import { countNewlines } from "./prefilter-lines";
 import { findWord, skipSection, skipTag } from "./xml-text";
@@ -54,8 +55,7 @@ export function splitElements(from: usize, end: usize, name: usize, nameBytes: u
     const limit = min(end, start + MAX_RECORD_BYTES);
     useRange(start, limit);
     lineBreaks = 0;
-    let tag = start;
-    while (tag < limit && (load<u8>(tag) == 0x20 || load<u8>(tag) == 0x09)) tag++;
+    const tag = afterBlanks(start, limit);
     let after = tag;
     if (load<u8>(tag) == LESS) {
       if (nameBytes == 0) after = tag == start ? endOfLineRecord(tag, name) : 0;
@@ -106,10 +106,10 @@ export function splitLineRecords(from: usize, end: usize, name: usize, bytes: us
     for (; at < limit; at += 32) {
       const low = v128.load(at);
       const high = v128.load(at, 16);
-      stops = bitsOf(stopsIn(low, two, greater, newline), stopsIn(high, two, greater, newline));
+      stops = maskOfPair(stopsIn(low, two, greater, newline), stopsIn(high, two, greater, newline));
       const inside = stops ^ (stops - 1);
-      quotes += popcnt(bitsOf(i8x16.eq(low, quote), i8x16.eq(high, quote)) & inside);
-      apostrophes += popcnt(bitsOf(i8x16.eq(low, apostrophe), i8x16.eq(high, apostrophe)) & inside);
+      quotes += popcnt(maskOfPair(i8x16.eq(low, quote), i8x16.eq(high, quote)) & inside);
+      apostrophes += popcnt(maskOfPair(i8x16.eq(low, apostrophe), i8x16.eq(high, apostrophe)) & inside);
       if (stops != 0) break;
     }
     at += ctz(stops);
@@ -120,7 +120,7 @@ export function splitLineRecords(from: usize, end: usize, name: usize, bytes: us
       for (at = after; at + bytes < limit; at += 32) {
         const low = v128.or(candidatesAt(at, bytes, first, last, exclamation, greater), i8x16.eq(v128.load(at), newline));
         const high = v128.or(candidatesAt(at + 16, bytes, first, last, exclamation, greater), i8x16.eq(v128.load(at, 16), newline));
-        hits = bitsOf(low, high);
+        hits = maskOfPair(low, high);
         if (hits != 0) break;
       }
       at += ctz(hits);
@@ -215,10 +215,10 @@ function endOfOpeningTag(from: usize): usize {
   for (let at = from; at < end; at += 32) {
     const low = v128.load(at);
     const high = v128.load(at, 16);
-    const stops = bitsOf(stopsIn(low, two, greater, newline), stopsIn(high, two, greater, newline));
+    const stops = maskOfPair(stopsIn(low, two, greater, newline), stopsIn(high, two, greater, newline));
     const inside = stops ^ (stops - 1);
-    quotes += popcnt(bitsOf(i8x16.eq(low, quote), i8x16.eq(high, quote)) & inside);
-    apostrophes += popcnt(bitsOf(i8x16.eq(low, apostrophe), i8x16.eq(high, apostrophe)) & inside);
+    quotes += popcnt(maskOfPair(i8x16.eq(low, quote), i8x16.eq(high, quote)) & inside);
+    apostrophes += popcnt(maskOfPair(i8x16.eq(low, apostrophe), i8x16.eq(high, apostrophe)) & inside);
     if (stops == 0) continue;
     const stop = at + ctz(stops);
     if (stop < end && load<u8>(stop) == GREATER && isOutsideQuotes(quotes, apostrophes)) return stop + 1;
@@ -238,11 +238,6 @@ function candidatesAt(at: usize, bytes: usize, first: v128, last: v128, exclamat
   return v128.or(v128.and(i8x16.eq(text, first), isEnd), i8x16.eq(text, exclamation));
 }
 
-@inline
-function bitsOf(low: v128, high: v128): u32 {
-  return u32(i8x16.bitmask(low)) | (u32(i8x16.bitmask(high)) << 16);
-}
-
 /**
  * Returns the first `!` or possible occurrence of a name, or at least `stop`. Counts the line breaks before it. It is exported so
  * that it is not inlined, which would spill its vectors.
@@ -255,8 +250,8 @@ export function findElementMark(from: usize, stop: usize, name: usize, bytes: us
   const greater = v128.load_splat<u8>(MARKS, 4);
   let breaks = lineBreaks;
   for (let at = from; at < stop; at += 32) {
-    const hits = bitsOf(candidatesAt(at, bytes, first, last, exclamation, greater), candidatesAt(at + 16, bytes, first, last, exclamation, greater));
-    const newlines = bitsOf(i8x16.eq(v128.load(at), newline), i8x16.eq(v128.load(at, 16), newline));
+    const hits = maskOfPair(candidatesAt(at, bytes, first, last, exclamation, greater), candidatesAt(at + 16, bytes, first, last, exclamation, greater));
+    const newlines = maskOfPair(i8x16.eq(v128.load(at), newline), i8x16.eq(v128.load(at, 16), newline));
     if (hits != 0) {
       lineBreaks = breaks + popcnt(newlines & (hits ^ (hits - 1)));
       return at + ctz(hits);

@@ -1,7 +1,7 @@
 /** String functions that do not use patterns. Case conversion covers only ASCII letters. */
 
 import { copyBytes, equalBytes } from "./bytes";
-import { i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setBool, setI64, setNull, setSpan, spanAddress, spanLength, Vector } from "./vector";
 
 const STARTS: u32 = 0;
 const ENDS: u32 = 1;
@@ -90,8 +90,7 @@ export function foldCase(text: Vector, firstLetter: u32, target: usize, out: Vec
       store<u8>(top, byte - firstLetter < 26 ? byte ^ 0x20 : byte);
       top++;
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, missing);
+    setSpan(out, row, start, top, missing);
   }
 }
 
@@ -112,8 +111,7 @@ export function foldAsciiCase(text: Vector, live: usize, firstLetter: u32, targe
       top++;
     }
     const isRest = u32(seen >= 0x80 && load<u8>(live + row) != 0);
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, missing | isRest);
+    setSpan(out, row, start, top, missing | isRest);
     setI64(rest, row, i64(span));
     setNull(rest, row, isRest ^ 1);
     restCount += isRest;
@@ -145,7 +143,6 @@ export function joinStrings(left: Vector, right: Vector, target: usize, out: Vec
       copyBytes(top, spanAddress(second), spanLength(second));
       top += spanLength(second);
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, missing);
+    setSpan(out, row, start, top, missing);
   }
 }

@@ -5,13 +5,12 @@
 
 import { copyBytes } from "./bytes";
 import { findBytes } from "./strings";
-import { isIllFormed, pointLength, pointOf, takePoint, writePoint } from "./utf8";
-import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { isIllFormed, pointLength, pointOf, REPLACEMENT, takePoint, writePoint } from "./utf8";
+import { copyNulls, i64At, isNull, setI64, setSpan, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const AT_START: u32 = 1;
 const AT_END: u32 = 2;
 const ASCII: u32 = 0x80;
-const REPLACEMENT: u32 = 0xfffd;
 
 @inline
 function isContinuation(byte: u32): bool {
@@ -226,8 +225,7 @@ export function translateStrings(text: Vector, map: usize, target: usize, out: V
       store<u8>(top, other);
       top += usize(byte >= 0x80 || other != DROPPED);
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, missing);
+    setSpan(out, row, start, top, missing);
   }
 }
 

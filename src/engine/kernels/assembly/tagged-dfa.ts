@@ -4,9 +4,7 @@
  */
 
 import { failLine } from "./tokens";
-import { i64At, isNull, setNoToken, setToken, spanAddress, spanLength, Vector } from "./vector";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED, i64At, isNull, setNoToken, setToken, spanAddress, spanLength, Vector } from "./vector";
 
 /** Flag of a move list: the next state loops until the end of the text. */
 const NEXT_IS_REST: u32 = 1;

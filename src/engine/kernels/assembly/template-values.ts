@@ -3,16 +3,9 @@
  * Each function returns the address after the value that starts at `at` in a line that ends at `end`, or 0.
  */
 
-import { afterDigits, COLON, COMMA, DASH, isDigit, SLASH, SPACE } from "./ascii";
+import { afterDigits, COLON, COMMA, DASH, isDigit, isIdentifierByte, SLASH, SPACE } from "./ascii";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { byteAt } from "./json-syntax";
-import { isWordByte } from "./vector";
-
-/** `\w` in a regular expression. */
-@inline
-function isWordAt(at: usize, end: usize): bool {
-  return isWordByte(byteAt(at, end)) || byteAt(at, end) == 0x5f;
-}
 
 function afterHex(start: usize, end: usize): usize {
   let at = start;
@@ -28,7 +21,7 @@ function endOfUuid(at: usize, end: usize): usize {
     if (byteAt(next, end) != DASH || afterHex(next + 1, end) != after) return 0;
     next = after;
   }
-  return isWordAt(next, end) ? 0 : next;
+  return isIdentifierByte(byteAt(next, end)) ? 0 : next;
 }
 
 /** `at` follows the first group. */
@@ -37,7 +30,7 @@ function endOfMacAddress(at: usize, end: usize): usize {
   for (let group = 0; group < 5; group++, next += 3) {
     if ((byteAt(next, end) != DASH && byteAt(next, end) != COLON) || afterHex(next + 1, end) != next + 3) return 0;
   }
-  return isWordAt(next, end) ? 0 : next;
+  return isIdentifierByte(byteAt(next, end)) ? 0 : next;
 }
 
 /** Whether hexadecimal digits are in lower case and include a decimal one. */
@@ -56,8 +49,8 @@ function endOfV6(at: usize, end: usize): usize {
   for (let group = 1, next = at; group <= 7 && byteAt(next, end) == COLON; group++) {
     const first = next + 1;
     next = afterHex(first, min(end, first + 4));
-    if (group < 3 || !isWordAt(first, end)) continue;
-    found = next > first && !isWordAt(next, end) ? next : first;
+    if (group < 3 || !isIdentifierByte(byteAt(first, end))) continue;
+    found = next > first && !isIdentifierByte(byteAt(next, end)) ? next : first;
   }
   return found;
 }
@@ -91,9 +84,9 @@ export function endOfValue(at: usize, end: usize): usize {
   if (found != 0) return found;
   if (length == 1 && load<u8>(at) == 0x30 && (byteAt(hex, end) | 0x20) == 0x78) {
     found = afterHex(hex + 1, end);
-    if (found > hex + 1 && !isWordAt(found, end)) return found;
+    if (found > hex + 1 && !isIdentifierByte(byteAt(found, end))) return found;
   }
-  if (length >= 7 && !isWordAt(hex, end) && isDigest(at, hex)) return hex;
+  if (length >= 7 && !isIdentifierByte(byteAt(hex, end)) && isDigest(at, hex)) return hex;
   found = length <= 4 ? endOfV6(hex, end) : 0;
   return found != 0 ? found : endOfNumber(at, end);
 }

@@ -10,7 +10,7 @@ export class TextJoin {
   raw: usize;
   /** {u32 start, u32 end} of each unwrapped text. `start` is FAILED if the wrapper did not parse. */
   inner: usize;
-  /** Up to MAX_KEYS string columns that identify a stream. Unused ones are 0. */
+  /** Up to four string columns that identify a stream. Unused ones are 0. */
   key0: usize;
   key1: usize;
   key2: usize;

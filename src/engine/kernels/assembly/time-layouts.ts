@@ -3,6 +3,7 @@
  * timestamp without a zone is in the zone of {@link useLogZone}, and fractions are truncated to microseconds.
  */
 
+import { isWordByte } from "./ascii";
 import { CLF_TIME_BYTES, parseClfTime } from "./clf-time";
 import {
   daysInMonth,
@@ -13,7 +14,7 @@ import {
   twoDigits,
 } from "./timestamps";
 import { isRepeated, periodOf, utcTime } from "./time-zones";
-import { i64At, isNull, isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
+import { i64At, isNull, lowBytes, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 import { parseStrptime, strptimeEnd, strptimeHasZone } from "./strptime";
 import { logZoneName, offsetOfZone, useLogZoneName } from "./zone-names";
 
@@ -27,7 +28,7 @@ const RFC3339: u32 = 6;
 const ANY: u32 = 8;
 const STRPTIME: u32 = 7;
 
-const NO_TIME = i64.MIN_VALUE;
+export const NO_TIME = i64.MIN_VALUE;
 
 /** End address of the last timestamp that {@link parseTime} read. */
 export let timeEnd: usize = 0;

@@ -3,7 +3,7 @@
  * widen the type.
  */
 
-import { isDigitAt } from "./ascii";
+import { afterDigits, isDigitAt } from "./ascii";
 import { isIntegerSyntax, parseDouble, parseInteger, parsedInteger } from "./numbers";
 import { BARE, ESCAPED, NESTED, NULL_VALUE, TEXT, BOOLEAN, ABSENT } from "./records";
 import { parseTime, timeEnd } from "./time-layouts";
@@ -166,8 +166,7 @@ const UNITS_IN_ANY_CASE = "b byte bytes kb mb gb tb pb kib mib gib tib pib ki mi
 /** Whether a token is a number, an optional space and a unit, such as `1.2 GB` or `115micros`. */
 function hasNamedUnit(start: usize, end: usize): bool {
   const digits = start + usize(load<u8>(start) == 0x2d);
-  let at = digits;
-  while (at < end && isDigitAt(at)) at++;
+  let at = afterDigits(digits, end);
   if (at == digits) return false;
   if (at + 1 < end && load<u8>(at) == 0x2e && isDigitAt(at + 1)) at++;
   while (at < end && isDigitAt(at)) at++;
@@ -197,8 +196,7 @@ export function isListed(start: usize, end: usize, words: string, caseBit: i32):
 /** Whether commas can only separate the thousands of a number, as in `1,200.75` and `1,200.75ms`. */
 function isGrouped(start: usize, end: usize): bool {
   const digits = start + usize(load<u8>(start) == 0x2d);
-  let at = digits;
-  while (at < end && isDigitAt(at)) at++;
+  let at = afterDigits(digits, end);
   if (at == digits || at - digits > 3 || load<u8>(digits) == 0x30) return false;
   let groups = 0;
   for (; at + 4 <= end && load<u8>(at) == 0x2c && isDigitAt(at + 1) && isDigitAt(at + 2) && isDigitAt(at + 3); at += 4) groups++;
@@ -214,7 +212,6 @@ function hasComma(start: usize, end: usize): bool {
   while (at < end && (isDigitAt(at) || load<u8>(at) == 0x2e)) at++;
   if (at >= end || load<u8>(at) != 0x2c) return false;
   const fraction = at + 1;
-  at = fraction;
-  while (at < end && isDigitAt(at)) at++;
+  at = afterDigits(fraction, end);
   return at == end && at > fraction;
 }

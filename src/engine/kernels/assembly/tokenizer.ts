@@ -13,9 +13,7 @@
 
 import { BACKSLASH, QUOTE } from "./ascii";
 import { bitsOfEither, findEither } from "./bytes";
-import { lowBytes, setNoToken, setToken, spanOf, Vector } from "./vector";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED, lowBytes, setNoToken, setToken, spanOf, Vector } from "./vector";
 
 /** Consumes `length` (1 to 8) bytes, which must equal the low bytes of `text`. */
 export function takeLiteral(lines: usize, rows: u32, text: u64, length: u32, isOptional: u32): u32 {

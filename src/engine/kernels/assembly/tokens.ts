@@ -5,9 +5,7 @@
 
 import { bitsOfBlock, equalBytes } from "./bytes";
 import { ISO, parseTimeInline, SYSLOG, timeEnd, UTC_MILLIS_BYTES, utcMillisAt } from "./time-layouts";
-import { i64At, isNull, lowBytes, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
-
-const FAILED: u32 = 0xffffffff;
+import { FAILED, i64At, isNull, lowBytes, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 
 /**
  * Sets the output to NULL and fails the line, unless an optional operation is at the end of the line. Returns 1 if the

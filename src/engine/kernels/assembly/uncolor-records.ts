@@ -3,12 +3,12 @@
  * bytes that become free with spaces. As in `cleanupOf`, the codes that a JSON record escapes are part of its values.
  */
 
-import { endOfCode, ESCAPE, withoutEmptyLines } from "./clean-text";
+import { BACKSLASH, ESCAPE } from "./ascii";
+import { endOfCode, withoutEmptyLines } from "./clean-text";
 import { innerStartOf } from "./crashes/row-crashes";
 import { find } from "./traces/text";
 import { spanAddress, spanLength, spanOf } from "./vector";
 
-const BACKSLASH: u8 = 0x5c;
 const OBJECT: u16 = 0x227b;
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const ESCAPES = memory.data<u8>([0x1b]);

@@ -1,14 +1,12 @@
 /** Finds rows whose text has something that their columns lack. Each kernel returns the first such row, or `rows`. */
 
-import { isDigitAt } from "./ascii";
+import { COLON, ESCAPE, isDigitAt, isWordByte } from "./ascii";
 import { findEither } from "./bytes";
 import { findNewline } from "./lines";
 import { ABSENT, NULL_VALUE } from "./records";
-import { i64At, isNull, isWordByte, lowBytes, Vector } from "./vector";
+import { i64At, isNull, lowBytes, Vector } from "./vector";
 import { offsetOfZone } from "./zone-names";
 
-const COLON: u8 = 0x3a;
-const ESCAPE: u8 = 0x1b;
 const LOWERCASE: u32 = 0x20202020;
 /** A header has its time of day within this many bytes, and its level within as many more. */
 const HEADER_BYTES: usize = 64;

@@ -4,7 +4,7 @@ import { AMPERSAND, EQUALS, HASH, hexValue, PERCENT, PLUS, QUESTION, SPACE } fro
 import { copyBytes, equalBytes } from "./bytes";
 import { authorityStart, isTerminator } from "./urls";
 import { isIllFormed } from "./utf8";
-import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setI64, setNull, setSpan, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const ROOT = memory.data<u8>([0x2f]);
 
@@ -56,8 +56,7 @@ export function decodeUrls(text: Vector, target: usize, out: Vector, rows: u32):
       top = decoded != 0 ? decoded : top + (next - at);
       at = next;
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, missing);
+    setSpan(out, row, start, top, missing);
   }
 }
 
@@ -154,7 +153,6 @@ export function urlParameters(
       }
       at = next + 1;
     }
-    setI64(out, row, spanOf(start, u32(top - start)));
-    setNull(out, row, missing);
+    setSpan(out, row, start, top, missing);
   }
 }

@@ -2,9 +2,9 @@
  * Extracts hosts and routes from URLs. A route is a path in which numbers, UUIDs and other IDs are replaced with `:id`.
  */
 
-import { DOT, HASH, isDigit, isHex, isLetter, QUESTION, SLASH } from "./ascii";
-import { copyBytes, copyRun, findEither, within } from "./bytes";
-import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { beforeDigits, DOT, HASH, isDigit, isHex, isLetter, QUESTION, SLASH } from "./ascii";
+import { copyBytes, copyRun, findEither, lanesOf, within } from "./bytes";
+import { i64At, isNull, setI64, setNull, setSpan, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** `:id` as a little-endian word. */
 const ID: u32 = 0x64693a;
@@ -12,12 +12,6 @@ const MAX_EXTENSION_BYTES: usize = 6;
 const MIN_DIGEST_BYTES: usize = 8;
 const MIN_TOKEN_BYTES: usize = 20;
 const UUID_LENGTH: usize = 36;
-
-/** Returns a bitmask of the lanes that equal `byte`. */
-@inline
-function bitsOf(bytes: v128, byte: u32): u32 {
-  return u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(i8(byte)))));
-}
 
 /** Returns the address after `scheme://` or `//`, or `start` if there is neither. */
 export function authorityStart(start: usize, end: usize): usize {
@@ -95,8 +89,7 @@ function hostBits(bytes: v128): u32 {
 
 /** Whether a text is like `cdn.example.com:443` or `[2001:db8::1]:443`. See functions/scalar/urls.ts. */
 function isHostAndPort(start: usize, end: usize): bool {
-  let port = end;
-  while (port > start && isDigit(load<u8>(port - 1))) port--;
+  const port = beforeDigits(start, end);
   if (port == end || end - port > 5 || port < start + 2 || load<u8>(port - 1) != 0x3a) return false;
   const isBracketed = load<u8>(start) == 0x5b && load<u8>(port - 2) == 0x5d;
   let isNumber = !isBracketed;
@@ -155,8 +148,7 @@ export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usiz
       store<u32>(fallback + (usize(fallbackCount) << 2), row);
       fallbackCount++;
     }
-    setI64(out, row, spanOf(host, u32(top - host)));
-    setNull(out, row, u32(top == host));
+    setSpan(out, row, host, top, u32(top == host));
   }
   return fallbackCount;
 }
@@ -176,9 +168,9 @@ function shortRoute(url: usize, length: u32, top: usize): u64 {
   let dashes: u64 = 0;
   for (let at: u32 = 0; at < 64; at += 16) {
     const bytes = v128.load(url + at);
-    ends |= u64(bitsOf(bytes, QUESTION) | bitsOf(bytes, HASH)) << at;
-    slashes |= u64(bitsOf(bytes, SLASH)) << at;
-    dashes |= u64(bitsOf(bytes, 0x2d)) << at;
+    ends |= u64(lanesOf(bytes, QUESTION) | lanesOf(bytes, HASH)) << at;
+    slashes |= u64(lanesOf(bytes, SLASH)) << at;
+    dashes |= u64(lanesOf(bytes, 0x2d)) << at;
     letters |= u64(i8x16.bitmask(within(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26))) << at;
     digits |= u64(i8x16.bitmask(within(bytes, 0x30, 10))) << at;
   }
@@ -247,8 +239,7 @@ export function urlRoutes(url: Vector, target: usize, out: Vector, rows: u32): v
       top += copied;
       at = next + 1;
     }
-    setI64(out, row, spanOf(route, u32(top - route)));
-    setNull(out, row, missing);
+    setSpan(out, row, route, top, missing);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Encodes UTF-8, and decodes it even if it is ill-formed. As in the WHATWG Encoding Standard, each invalid sequence becomes U+FFFD. */
 
-const REPLACEMENT: u32 = 0xfffd;
+export const REPLACEMENT: u32 = 0xfffd;
 const POINT_BITS: u32 = 24;
 
 /**

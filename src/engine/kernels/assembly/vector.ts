@@ -12,6 +12,9 @@ export class Vector {
   nullStride: usize;
 }
 
+/** The cursor of a line on which an operation has failed. */
+export const FAILED: u32 = 0xffffffff;
+
 @inline
 export function isNull(vector: Vector, row: u32): u32 {
   return load<u8>(vector.nulls + row * vector.nullStride);
@@ -109,6 +112,20 @@ export function setBool(vector: Vector, row: u32, value: u32): void {
   store<u8>(vector.values + row * vector.stride, value);
 }
 
+/** Stores the string [start, end) in a column that is not constant. */
+@inline
+export function setText(out: Vector, row: u32, start: usize, end: usize): void {
+  store<u64>(out.values + (row << 3), spanOf(start, u32(end - start)));
+  store<u8>(out.nulls + row, 0);
+}
+
+/** Stores the string [start, end) with a NULL flag. */
+@inline
+export function setSpan(vector: Vector, row: u32, start: usize, end: usize, flag: u32): void {
+  setI64(vector, row, spanOf(start, u32(end - start)));
+  setNull(vector, row, flag);
+}
+
 /** Stores the string [start, end), or NULL for a lone `-`, which marks a missing value in access logs. */
 @inline
 export function setToken(vector: Vector, row: u32, start: usize, end: usize): void {
@@ -126,10 +143,4 @@ export function setNoToken(vector: Vector, row: u32): void {
 @inline
 export function lowBytes(count: u32): u64 {
   return count == 0 ? 0 : ~(<u64>0) >> (64 - (u64(count) << 3));
-}
-
-/** Whether a byte is an ASCII letter or digit. */
-@inline
-export function isWordByte(byte: u32): bool {
-  return (byte | 0x20) - 0x61 < 26 || byte - 0x30 < 10;
 }

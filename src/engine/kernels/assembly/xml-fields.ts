@@ -8,10 +8,9 @@
  * | an entry, which an attribute names | `<Data Name="user">ada</Data>`, `<item key="user" value="ada"/>` |
  */
 
-import { APOSTROPHE, COLON, DOT, EQUALS, GREATER, LESS, QUOTE, SLASH } from "./ascii";
+import { APOSTROPHE, COLON, DOT, EQUALS, GREATER, isKeyByte, LESS, QUOTE, SLASH } from "./ascii";
 import {
-  byteAt, findName, foundSpan, has, isKeyByte, isKeyStart, isName, keep, nameEnd, nameStart, skipWhitespace, textEnd, textStart,
-  useName, useRange,
+  byteAt, findName, foundSpan, has, isKeyStart, isName, keep, nameEnd, nameStart, skipWhitespace, textEnd, textStart, useName, useRange,
 } from "./field-text";
 import { spanAddress, spanOf } from "./vector";
 import { CDATA_BYTES, findWord, IN_ATTRIBUTE, IN_CONTENT, skipSection, skipTag, startsCdata } from "./xml-text";

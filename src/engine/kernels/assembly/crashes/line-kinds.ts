@@ -21,9 +21,9 @@
  * Each needs the exact syntax of its runtime, since addresses, settings and rankings look similar.
  */
 
-import { afterDigits, isDigit, isLetter } from "../ascii";
+import { afterBlanks, afterDigits, beforeDigits, ESCAPE, isDigit, isKeyByte, isLetter } from "../ascii";
 import { findByte } from "../bytes";
-import { cleanText, COLORS, ESCAPE } from "../clean-text";
+import { cleanText, COLORS } from "../clean-text";
 import { hasShape, hasShapeOf, isException, isTraceLine, LINKS, OPENERS, RecordShapes, START_BYTES, TRAILERS } from "../record-shapes";
 import { abortIn, afterSourcePosition, mayBeAbort, shellReportIn } from "../traces/abort-lines";
 import { after, byteAt, equals, find, findEnd, startsWith } from "../traces/text";
@@ -103,7 +103,7 @@ export function startsWithPair(start: usize, end: usize): bool {
   const first = byteAt(start);
   if (!isLetter(first) && first != 0x5f && first != 0x40) return false;
   let at = start;
-  while (at < end && (isNameByte(byteAt(at)) || byteAt(at) == 0x40 || byteAt(at) == 0x2d)) at++;
+  while (at < end && isKeyByte(byteAt(at))) at++;
   return at < end && byteAt(at) == 0x3d && !startsWith(start, end, "PC=0x");
 }
 
@@ -118,8 +118,7 @@ function startsObject(start: usize, end: usize): bool {
 /** Returns STRUCTURED or HEADER if the first bytes of a line show that, and otherwise NO_KIND. It is much faster than `kindOf`. */
 export function evidentKind(start: usize, lineEnd: usize, shapes: RecordShapes): u32 {
   const end = min(lineEnd, start + START_BYTES);
-  let at = start;
-  while (at < end && (byteAt(at) == 0x20 || byteAt(at) == 0x09)) at++;
+  const at = afterBlanks(start, end);
   if (startsObject(at, end) || startsWithPair(start, end)) return STRUCTURED;
   if (start == end || !(byteAt(start) == 0 || hasShape(start, end, shapes))) return NO_KIND;
   const isFalse = startsWith(start, end, "panic: ") || startsWith(start, end, "fatal error: ") || startsWith(start, end, "Fatal error: ") || startsWith(start, end, "Fatal glibc ") || startsWith(start, end, "PC=0x");
@@ -244,8 +243,7 @@ function isScriptPosition(start: usize, end: usize): bool {
   const isDrive = byteAt(start) - 0x41 < 26 && startsWith(start + 1, end, ":\\");
   const lead: usize = byteAt(start) == 0x2f ? 1 : isDrive ? 3 : startsWith(start, end, "file:") || startsWith(start, end, "node:") ? 5 : 0;
   if (lead == 0 || find(start, end, " ") != 0) return false;
-  let at = end;
-  while (at > start && isDigit(byteAt(at - 1))) at--;
+  const at = beforeDigits(start, end);
   return at < end && at > start + lead && byteAt(at - 1) == 0x3a;
 }
 

@@ -1,10 +1,10 @@
 /** Masks payment card numbers (ISO/IEC 7812), which have an issuer's prefix and a Luhn check digit. */
 
 import {
-  CLOSE_BRACKET, COLON, COMMA, DASH, DOT, isDigit, isLetter, isLower, isUpper, NEWLINE, ONE, OPEN_BRACKET, PLUS, QUOTE, SPACE, STAR,
-  UNDERSCORE, ZERO,
+  CLOSE_BRACKET, COLON, COMMA, DASH, DOT, isDigit, isLetter, isLower, isUpper, isWordByte, NEWLINE, ONE, OPEN_BRACKET, PLUS, QUOTE, SPACE,
+  STAR, UNDERSCORE, ZERO,
 } from "../ascii";
-import { byteAt, digitsEnd, hasWord, inRange, isAlphanumeric, slide, splat } from "./characters";
+import { byteAt, digitsEnd, hasWord, inRange, slide, splat } from "./characters";
 import { fill, textEnd, textStart } from "./decoded-text";
 
 const MIN_DIGITS: u32 = 12;
@@ -32,7 +32,7 @@ function hasLabel(start: usize, acceptsPayment: bool = false): bool {
 /** Whether the number is the value of a key such as `span_id` or `SpanID`. */
 function followsId(start: usize): bool {
   let end = start;
-  while (start - end < 4 && !isAlphanumeric(byteAt(end - 1)) && byteAt(end - 1) != NEWLINE) end--;
+  while (start - end < 4 && !isWordByte(byteAt(end - 1)) && byteAt(end - 1) != NEWLINE) end--;
   return hasWord(end - 2, "id") && (!isLetter(byteAt(end - 3)) || (isUpper(byteAt(end - 2)) && isLower(byteAt(end - 3))));
 }
 

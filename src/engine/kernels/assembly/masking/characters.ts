@@ -1,23 +1,18 @@
 /** Tests for the characters that delimit sensitive values, on single bytes and on vectors. */
 
-import { APOSTROPHE, DASH, EQUALS, isDigit, isLetter, isUpper, PLUS, QUOTE, SLASH, UNDERSCORE } from "../ascii";
+import { APOSTROPHE, DASH, EQUALS, isDigit, isUpper, isWordByte, PLUS, QUOTE, SLASH, UNDERSCORE } from "../ascii";
 
 @inline
 export function byteAt(at: usize): u32 {
   return load<u8>(at);
 }
 
-@inline
-export function isAlphanumeric(byte: u32): bool {
-  return isLetter(byte) || isDigit(byte);
-}
-
 export function isNameByte(byte: u32): bool {
-  return isAlphanumeric(byte) || byte == UNDERSCORE || byte == DASH;
+  return isWordByte(byte) || byte == UNDERSCORE || byte == DASH;
 }
 
 export function isBase64(byte: u32): bool {
-  return isAlphanumeric(byte) || byte == PLUS || byte == SLASH || byte == EQUALS;
+  return isWordByte(byte) || byte == PLUS || byte == SLASH || byte == EQUALS;
 }
 
 @inline

@@ -1,7 +1,7 @@
 /** Replaces email addresses with pseudonyms that keep their length, case, punctuation and top-level domain. */
 
-import { APOSTROPHE, AT, DASH, DOT, isDigit, isLetter, PLUS, STAR, ZERO } from "../ascii";
-import { byteAt, isAlphanumeric, isNameByte, splat } from "./characters";
+import { APOSTROPHE, AT, DASH, DOT, isDigit, isLetter, isWordByte, PLUS, STAR, ZERO } from "../ascii";
+import { byteAt, isNameByte, splat } from "./characters";
 import { depthAt, fill, replace, textEnd, textStart, URL_DEPTH } from "./decoded-text";
 import { permute, setSymbol, symbolAt } from "./pseudonyms";
 import { classOfWord, FILE_SUFFIX, MaskSettings } from "./settings";
@@ -28,7 +28,7 @@ function lastDot(settings: MaskSettings, sign: usize): usize {
   let dot: usize = 0;
   for (let at = sign + 1; at < sign + MAX_DOMAIN_BYTES; at++) {
     const byte = byteAt(at);
-    if (isAlphanumeric(byte) || byte == DASH || isAccented(at)) continue;
+    if (isWordByte(byte) || byte == DASH || isAccented(at)) continue;
     if (byte != DOT || at == sign + 1 || byteAt(at - 1) == DOT) break;
     let end = at + 1;
     while (isLetter(byteAt(end)) || isAccented(end)) end++;
@@ -55,7 +55,7 @@ function maskEmail(settings: MaskSettings, sign: usize, floor: usize): usize {
   count = 0;
   for (let at = start; at < end; at++) {
     const byte = byteAt(at);
-    if (isAlphanumeric(byte)) replace(at, (isDigit(byte) ? ZERO : 0x41 | (byte & 0x20)) + symbolAt(count++));
+    if (isWordByte(byte)) replace(at, (isDigit(byte) ? ZERO : 0x41 | (byte & 0x20)) + symbolAt(count++));
     else if (byte >= 0x80) fill(at, at + 1, STAR);
   }
   return end;

@@ -1,9 +1,10 @@
 /** Replaces public IP addresses with other public addresses of the same length. */
 
 import {
-  COLON, DASH, DOT, EQUALS, GREATER, hexDigit, hexValue, isDigit, isHex, isLetter, isLower, isUpper, OPEN_PAREN, SLASH, SPACE, ZERO,
+  COLON, DASH, DOT, EQUALS, GREATER, hexDigit, hexValue, isDigit, isHex, isLetter, isLower, isUpper, isWordByte, OPEN_PAREN, SLASH, SPACE,
+  ZERO,
 } from "../ascii";
-import { byteAt, digitsEnd, hasWord, inRange, isAlphanumeric, isNameByte, isQuote, slide, splat } from "./characters";
+import { byteAt, digitsEnd, hasWord, inRange, isNameByte, isQuote, slide, splat } from "./characters";
 import { directTarget, endsLine, replace, textEnd, textStart } from "./decoded-text";
 import { permute, setSymbol, symbolAt } from "./pseudonyms";
 import { CACHE_BITS, classOfWord, FILE_SUFFIX, INTERFACE, MaskSettings, VERSION_LABEL } from "./settings";
@@ -79,7 +80,7 @@ function precedesDomain(settings: MaskSettings, at: usize): bool {
   let labels = 0;
   let last = at;
   for (const limit = at + MAX_HOST_BYTES; at < limit; at++) {
-    if (byteAt(at) == DOT && isAlphanumeric(byteAt(at + 1))) {
+    if (byteAt(at) == DOT && isWordByte(byteAt(at + 1))) {
       labels++;
       last = at + 1;
     } else if (!isNameByte(byteAt(at))) break;
@@ -184,7 +185,7 @@ function v6Start(colon: usize): usize {
   for (let end = colon; byteAt(end) == COLON && colon - end < MAX_V6_BYTES; end = start - 1) {
     let at = end;
     while (end - at < 4 && isHex(byteAt(at - 1))) at--;
-    if (at == end || isAlphanumeric(byteAt(at - 1))) break;
+    if (at == end || isWordByte(byteAt(at - 1))) break;
     start = at;
   }
   return start;

@@ -1,7 +1,7 @@
 /** Decides from the name of a key whether its value is a secret. A trie reads the name from its end. */
 
-import { AMPERSAND, DASH, DOT, EQUALS, isDigit, isLetter, isLower, isUpper, QUESTION, SEMICOLON, SPACE, UNDERSCORE } from "../ascii";
-import { byteAt, hasWord, isAlphanumeric, isBase64, isNameByte } from "./characters";
+import { AMPERSAND, DASH, DOT, EQUALS, isDigit, isLetter, isLower, isUpper, isWordByte, QUESTION, SEMICOLON, SPACE, UNDERSCORE } from "../ascii";
+import { byteAt, hasWord, isBase64, isNameByte } from "./characters";
 import { isUuid, looksRandom } from "./random-words";
 import { classOfWord, DESCRIPTIVE, MaskSettings, nextState, ROOT, stateValue } from "./settings";
 
@@ -47,7 +47,7 @@ export function classOfEnding(keys: usize, end: usize): u32 {
     // The punctuation inside a key leaves the state unchanged.
     if (value == 0 || state == previous) continue;
     const before = byteAt(at - 1);
-    if (value >= NAMED && !isAlphanumeric(before) && !(isNameByte(before) && isAlphanumeric(byteAt(at - 2)))) return NAMED;
+    if (value >= NAMED && !isWordByte(before) && !(isNameByte(before) && isWordByte(byteAt(at - 2)))) return NAMED;
     const own = value & ~NAMED;
     if (own == STRONG || (own != 0 && startsWord(at))) result = own;
     else if (own == WEAK && end - at >= MIN_GLUED_BYTES) result = RANDOM;
@@ -136,7 +136,7 @@ export function classOfKey(settings: MaskSettings, end: usize): u32 {
   }
   if (kind == QUALIFIER || kind == INDIRECT) kind = 0;
   if (kind == 0 && hasWord(end - 5, "value")) return INDIRECT;
-  return kind == 0 && !isLower(byteAt(end - 1)) && isAlphanumeric(byteAt(end - 1)) ? classOfInnerWords(settings, end) : kind;
+  return kind == 0 && !isLower(byteAt(end - 1)) && isWordByte(byteAt(end - 1)) ? classOfInnerWords(settings, end) : kind;
 }
 
 /** Whether a key of this class names a secret only if its value looks like one. */

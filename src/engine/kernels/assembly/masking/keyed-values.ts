@@ -1,13 +1,13 @@
 /** Masks the values of credential keys and of `key:NAME`. SIMD finds the separators, and a trie reads the key before each. */
 
 import {
-  AMPERSAND, APOSTROPHE, AT, BACKTICK, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, isLetter, isLower, isUpper, LESS,
-  OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, STAR, TAB, UNDERSCORE, ZERO,
+  AMPERSAND, APOSTROPHE, AT, BACKTICK, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, isLetter, isLower, isUpper, isWordByte,
+  LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, STAR, TAB, UNDERSCORE, ZERO,
 } from "../ascii";
 import { afterTypeOrAddress, afterVisibility, isBlockIndicator } from "./annotations";
 import { maskBoxTables } from "./box-tables";
 import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
-import { byteAt, hasWord, isAlphanumeric, isQuote, splat } from "./characters";
+import { byteAt, hasWord, isQuote, splat } from "./characters";
 import { maskOption } from "./command-options";
 import { delimits, depthAt, endsLine, fill, textEnd, textStart, URL_DEPTH } from "./decoded-text";
 import { maskBlock, maskFoldedLines, maskRestOfLine } from "./indented-values";
@@ -98,7 +98,7 @@ function maskWord(start: usize, end: usize, depth: u32): usize {
   const isArgument = end == start || byteAt(end - 1) == EQUALS || byteAt(end - 1) == OPEN_PAREN;
   fill(start, end, STAR);
   if (!opensString(end)) return end;
-  if (!isArgument && !isAlphanumeric(byteAt(end + 1))) return end;
+  if (!isArgument && !isWordByte(byteAt(end + 1))) return end;
   const close = isArgument ? quotedEnd(end) : unquotedEnd(end + 1, depth, 0);
   const isClosed = byteAt(close) == QUOTE && depthAt(close) == depthAt(end);
   fill(end + usize(isArgument || isClosed), close, STAR);
@@ -162,7 +162,7 @@ function assignmentEnd(keyEnd: usize): usize {
   const name = nameStart(keyEnd);
   const mark = byteAt(name - 1);
   const before = byteAt(name - 2 - usize(mark == QUOTE && byteAt(name - 2) == SPACE));
-  if (mark == QUOTE ? before != OPEN_BRACKET && before != COMMA : mark != APOSTROPHE || isAlphanumeric(before) || before == mark) return 0;
+  if (mark == QUOTE ? before != OPEN_BRACKET && before != COMMA : mark != APOSTROPHE || isWordByte(before) || before == mark) return 0;
   if (byteAt(keyEnd) != EQUALS || !(mark == APOSTROPHE || isUppercaseName(name, keyEnd) || byteAt(name) == DASH)) return 0;
   const end = quotedEnd(name - 1);
   for (let at = keyEnd; at < end; at++) {
@@ -210,7 +210,7 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
     const isLikeKey = byteAt(keyEnd) == first && depthAt(keyEnd) == depthAt(start);
     if (!isLikeKey && closesString(start)) return start;
     // CSV doubles the quotes inside a field.
-    const isDoubled = isKeyQuoted ? byteAt(keyEnd + 1) == QUOTE : isAlphanumeric(byteAt(start + 2));
+    const isDoubled = isKeyQuoted ? byteAt(keyEnd + 1) == QUOTE : isWordByte(byteAt(start + 2));
     if (isDoubled && byteAt(start + 1) == QUOTE && depthAt(start + 1) == depthAt(start)) start++;
     const end = quotedEnd(start);
     if (isUncertain(kind) && !looksSecret(kind, start + 1, end)) return start;

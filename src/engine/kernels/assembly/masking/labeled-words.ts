@@ -4,10 +4,10 @@
  */
 
 import {
-  BAR, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, isDigit, isUpper, LESS, OPEN_BRACKET, SLASH, SPACE, STAR, ZERO,
+  BAR, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, isDigit, isUpper, isWordByte, LESS, OPEN_BRACKET, SLASH, SPACE, STAR, ZERO,
 } from "../ascii";
 import { hasByte } from "../bytes";
-import { byteAt, hasWord, inRange, isAlphanumeric, isNameByte, isQuote, splat } from "./characters";
+import { byteAt, hasWord, inRange, isNameByte, isQuote, splat } from "./characters";
 import { depthAt, endsLine, fill } from "./decoded-text";
 import { classOfInnerWords, classOfKey, isUncertain, isUppercaseName, looksSecret, nameStart, RANDOM, STRONG, VAGUE, WEAK } from "./key-names";
 import { isUuid, looksRandom, UUID_BYTES } from "./random-words";
@@ -40,12 +40,12 @@ function isInBoxBar(at: usize): bool {
 /** Returns the end of the previous word, or 0 if a masked value, a column or a part of the record's header precedes `end`. */
 function gapStart(end: usize): usize {
   let at = end;
-  for (; !isAlphanumeric(byteAt(at - 1)); at--) {
+  for (; !isWordByte(byteAt(at - 1)); at--) {
     const byte = byteAt(at - 1);
     if (byte == 0 || byte == STAR || (byte >= 0x80 && !isInBoxBar(at - 1)) || end - at == MAX_GAP_BYTES) return 0;
     if (byteAt(at) == SPACE && (byte == DOT || (byte == DASH && byteAt(at - 2) == SPACE && byteAt(at - 3) > SPACE))) return 0;
     if (byte == CLOSE_BRACKET && !isQuote(byteAt(at - 2))) return 0;
-    if (byte == OPEN_BRACKET && byteAt(at - 2) == SPACE && isAlphanumeric(byteAt(at - 3))) return 0;
+    if (byte == OPEN_BRACKET && byteAt(at - 2) == SPACE && isWordByte(byteAt(at - 3))) return 0;
     if (isQuote(byte)) marks |= HAS_QUOTE;
     else if (byte == COMMA) marks |= HAS_COMMA;
     else if (byte == COLON || byte == EQUALS || byte == BAR) marks |= HAS_SIGN;
@@ -119,7 +119,7 @@ function isKey(start: usize): bool {
   let at = start;
   while ((isNameByte(byteAt(at)) || byteAt(at) == DOT) && at - start < MAX_WORD_BYTES) at++;
   if (isQuote(byteAt(at))) return byteAt(at + 1) == COLON;
-  return byteAt(at) == EQUALS ? isAlphanumeric(byteAt(at + 1)) : byteAt(at) == COLON && hasWord(start, "sha");
+  return byteAt(at) == EQUALS ? isWordByte(byteAt(at + 1)) : byteAt(at) == COLON && hasWord(start, "sha");
 }
 
 /** Rules out names in lowercase, dates, numbers and addresses, which most long words are, from their first 16 characters. */
@@ -188,9 +188,9 @@ export function maskNextWord(settings: MaskSettings, labelEnd: usize): void {
   let at = labelEnd;
   for (let count = 0; count < MAX_WORDS; count++) {
     const gap = at;
-    while (!isAlphanumeric(byteAt(at)) && !endsLine(at) && at - gap < MAX_GAP_BYTES) at++;
+    while (!isWordByte(byteAt(at)) && !endsLine(at) && at - gap < MAX_GAP_BYTES) at++;
     const start = at;
-    while (isAlphanumeric(byteAt(at))) at++;
+    while (isWordByte(byteAt(at))) at++;
     if (at == start) return;
     if (!isFiller(settings, start, at)) return maskLabeledWord(settings, start);
   }

@@ -6,8 +6,9 @@
  *       7 | ********
  */
 
-import { BAR, COLON, DASH, NEWLINE, PLUS, RETURN, SPACE, STAR } from "../ascii";
-import { byteAt, isAlphanumeric, splat } from "./characters";
+import { BAR, COLON, DASH, isWordByte, NEWLINE, PLUS, RETURN, SPACE, STAR } from "../ascii";
+import { findByte } from "../bytes";
+import { byteAt, splat } from "./characters";
 import { depthAt, fill, textStart, URL_DEPTH } from "./decoded-text";
 import { classOfKey, HARMLESS, INDIRECT, isUncertain, looksSecret, nameStart } from "./key-names";
 import { classOfWord, LITERAL, MaskSettings } from "./settings";
@@ -30,11 +31,6 @@ function isRuler(start: usize, end: usize): bool {
   return hasJoint && hasDash;
 }
 
-function cellEnd(at: usize, end: usize): usize {
-  while (at < end && byteAt(at) != BAR) at++;
-  return at;
-}
-
 function countBars(start: usize, end: usize): u32 {
   let count: u32 = 0;
   for (let at = start; at < end; at++) count += u32(byteAt(at) == BAR);
@@ -44,7 +40,7 @@ function countBars(start: usize, end: usize): u32 {
 /** Returns the class of the name in a cell, or 0. */
 export function classOfColumn(settings: MaskSettings, start: usize, end: usize): u32 {
   const nameEnd = trimmedEnd(start, end);
-  const found = nameEnd > start && isAlphanumeric(byteAt(nameEnd - 1)) ? classOfKey(settings, nameEnd) : 0;
+  const found = nameEnd > start && isWordByte(byteAt(nameEnd - 1)) ? classOfKey(settings, nameEnd) : 0;
   return found == HARMLESS || found == INDIRECT ? 0 : found;
 }
 
@@ -52,7 +48,7 @@ export function classOfColumn(settings: MaskSettings, start: usize, end: usize):
 function readHeader(settings: MaskSettings, start: usize, end: usize): bool {
   let classes: u32 = 0;
   for (let column: u32 = 0; start <= end; column++) {
-    const bar = cellEnd(start, end);
+    const bar = findByte(start, end, BAR);
     const kind = classOfColumn(settings, start, bar);
     store<u8>(CLASSES + column, kind);
     classes |= kind;
@@ -76,7 +72,7 @@ function maskRow(settings: MaskSettings, start: usize, end: usize, bars: u32, ex
       if (kind == 0 || cell > lastCell || isUncertain(kind)) kind = load<u8>(CLASSES + cell);
       lastCell = cell + extra;
     }
-    const bar = cellEnd(start, end);
+    const bar = findByte(start, end, BAR);
     if (kind != 0 && cell <= lastCell) maskCell(settings, kind, start, bar);
     start = bar + 1;
   }

@@ -1,7 +1,7 @@
 /** Distinguishes generated values from words, for keys that do not always name a secret. */
 
-import { COLON, DASH, DOT, isDigit, isLetter, isLower, isUpper, SLASH, SPACE } from "../ascii";
-import { byteAt, hasWord, isAlphanumeric, isBase64 } from "./characters";
+import { COLON, DASH, DOT, isDigit, isLetter, isLower, isUpper, isWordByte, SLASH, SPACE } from "../ascii";
+import { byteAt, hasWord, isBase64 } from "./characters";
 
 /** The start of a value decides. */
 const MAX_READ_BYTES: usize = 64;
@@ -38,7 +38,7 @@ export function looksRandom(start: usize, end: usize, minBytes: usize): bool {
     const byte = byteAt(at);
     const before: u32 = at == start ? 0 : byteAt(at - 1);
     if (byte <= SPACE || (byte == COLON && hasWord(at, "://"))) return false;
-    if (!isAlphanumeric(byte)) {
+    if (!isWordByte(byte)) {
       if (isPartWord && at >= partStart + MIN_LETTERS) words++;
       partStart = at + 1;
       isPartWord = true;

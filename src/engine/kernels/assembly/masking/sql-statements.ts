@@ -1,7 +1,7 @@
 /** Masks the passwords in SQL, where no sign separates them from their keyword or column. */
 
-import { CLOSE_PAREN, COMMA, DOLLAR, isLetter, OPEN_PAREN, QUOTE, SPACE, STAR } from "../ascii";
-import { byteAt, hasWord, isAlphanumeric, isQuote } from "./characters";
+import { CLOSE_PAREN, COMMA, DOLLAR, isLetter, isWordByte, OPEN_PAREN, QUOTE, SPACE, STAR } from "../ascii";
+import { byteAt, hasWord, isQuote } from "./characters";
 import { depthAt, endsLine, fill } from "./decoded-text";
 import { classOfKey, NAMED, STRONG, WEAK } from "./key-names";
 import { enclosingStrings } from "./line-counts";
@@ -65,7 +65,7 @@ function secretColumns(settings: MaskSettings, close: usize): u64 {
     if (byte == OPEN_PAREN) return columns;
     if (byte != COMMA && at != close) continue;
     let end = at;
-    while (at - end < 3 && !isAlphanumeric(byteAt(end - 1))) end--;
+    while (at - end < 3 && !isWordByte(byteAt(end - 1))) end--;
     const kind = classOfKey(settings, end);
     columns = (columns << 1) | u64(kind == STRONG || kind == WEAK || kind == NAMED);
     count++;

@@ -1,8 +1,8 @@
 /** Secrets that are recognized by their own text: tokens with a vendor's prefix, and long random words after a label. */
 
-import { DASH, DOT, isDigit, isLower, isUpper, PLUS, SLASH, STAR, TILDE, UNDERSCORE, ZERO } from "../ascii";
+import { DASH, DOT, isDigit, isLower, isUpper, isWordByte, PLUS, SLASH, STAR, TILDE, UNDERSCORE, ZERO } from "../ascii";
 import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
-import { bitsOf, byteAt, inRange, isAlphanumeric, isBase64, splat } from "./characters";
+import { bitsOf, byteAt, inRange, isBase64, splat } from "./characters";
 import { fill, textEnd, textStart } from "./decoded-text";
 import { maskLongWord, maskWordAfterSlash } from "./labeled-words";
 import { MaskSettings, nextState, ROOT, stateValue } from "./settings";
@@ -19,7 +19,7 @@ const BASE64: u32 = 5;
 const MAX_CHECKED_BYTES: usize = 1024;
 
 function isInAlphabet(byte: u32, alphabet: u32): bool {
-  if (isAlphanumeric(byte)) return true;
+  if (isWordByte(byte)) return true;
   if (byte == UNDERSCORE || byte == DASH) return alphabet >= URL_SAFE;
   return byte == DOT ? alphabet >= DOTTED : alphabet == BASE64 && (isBase64(byte) || byte == TILDE);
 }
@@ -110,7 +110,7 @@ export function maskTokens(settings: MaskSettings): void {
       const second = nextState(prefixes, nextState(prefixes, ROOT, byteAt(start)), byteAt(start + 1));
       if (nextState(prefixes, second, byteAt(start + 2)) != 0) maskToken(prefixes, start);
       if (!continuesWord(byteAt(start - 1)) && byteAt(start) != STAR) maskLongWord(settings, start);
-      else if (byteAt(start - 1) == SLASH && !isAlphanumeric(byteAt(start - 2))) maskWordAfterSlash(settings, start);
+      else if (byteAt(start - 1) == SLASH && !isWordByte(byteAt(start - 2))) maskWordAfterSlash(settings, start);
     }
   }
 }

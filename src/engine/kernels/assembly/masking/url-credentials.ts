@@ -1,6 +1,7 @@
 /** Masks the credentials before the `@` of a URL or a data source name. */
 
 import { AT, COLON, COMMA, DOT, isDigit, OPEN_BRACKET, OPEN_PAREN, QUESTION, SLASH, STAR } from "../ascii";
+import { findByte } from "../bytes";
 import { byteAt, digitsEnd, hasWord, isNameByte } from "./characters";
 import { classOfOption } from "./command-options";
 import { delimits, depthAt, endsWord, fill } from "./decoded-text";
@@ -37,11 +38,6 @@ function isServer(host: usize): bool {
   return !hasWord(host, "sha256:") && (next == SLASH || next == OPEN_PAREN || (next == COLON && isDigit(byteAt(at + 1))));
 }
 
-function find(start: usize, end: usize, byte: u32): usize {
-  while (start < end && byteAt(start) != byte) start++;
-  return start;
-}
-
 export function maskUrlCredentials(settings: MaskSettings, sign: usize): void {
   const depth = depthAt(sign);
   let user = sign;
@@ -52,8 +48,8 @@ export function maskUrlCredentials(settings: MaskSettings, sign: usize): void {
   }
   if (hasWord(user - 3, "://") || hasWord(sign, "@tcp(") || hasWord(sign, "@unix(")) return maskUserInfo(user, sign);
   // Oracle writes `user/password@service`.
-  const slash = find(user, sign, SLASH);
+  const slash = findByte(user, sign, SLASH);
   if (slash > user && slash < sign && (isOracle || classOfOption(settings, user, AT) != 0)) return fill(slash + 1, sign, STAR);
-  const password = find(user, sign, COLON) + 1;
+  const password = findByte(user, sign, COLON) + 1;
   if (password < slash && isServer(sign + 1) && looksRandom(password, sign, MIN_PASSWORD_BYTES) && !isUuid(password, sign)) fill(password, sign, STAR);
 }

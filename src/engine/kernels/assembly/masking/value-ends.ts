@@ -1,10 +1,10 @@
 /** Finds where the value of a key ends. Text has no grammar, so the surroundings decide which characters are delimiters. */
 
 import {
-  AMPERSAND, APOSTROPHE, BACKSLASH, BACKTICK, BAR, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DOT, EQUALS, GREATER, LESS,
-  NEWLINE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE,
+  AMPERSAND, APOSTROPHE, BACKSLASH, BACKTICK, BAR, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DOT, EQUALS, GREATER, isWordByte,
+  LESS, NEWLINE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE,
 } from "../ascii";
-import { byteAt, hasWord, isAlphanumeric, isNameByte, isQuote } from "./characters";
+import { byteAt, hasWord, isNameByte, isQuote } from "./characters";
 import { delimits, depthAt, endsLine, endsWord, URL_DEPTH } from "./decoded-text";
 import { countBefore, enclosingStrings } from "./line-counts";
 
@@ -110,7 +110,7 @@ export function unquotedEnd(start: usize, depth: u32, before: u32, maxBytes: usi
   let brackets = 0;
   for (; !endsWord(at, depth) && at - start < maxBytes; at++) {
     const byte = byteAt(at);
-    if (isAlphanumeric(byte) || !delimits(at, depth)) continue;
+    if (isWordByte(byte) || !delimits(at, depth)) continue;
     if ((byte == LESS && byteAt(at + 1) == SLASH) || (before == QUOTE && endsJsonValue(byte))) break;
     if (byte == OPEN_PAREN || byte == OPEN_BRACKET || byte == OPEN_BRACE) brackets++;
     else if (byte == CLOSE_PAREN || byte == CLOSE_BRACKET || byte == CLOSE_BRACE) {

@@ -9,9 +9,9 @@
  *     Segmentation fault (core dumped)
  */
 
-import { afterDigits, isLetter } from "../ascii";
+import { afterDigits, beforeDigits, isLetter } from "../ascii";
 import { isQualified, thrownAt } from "./exception-lines";
-import { after, beforeDigits, byteAt, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
+import { after, byteAt, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
 import { PARSED } from "./trace-model";
 
 /** Holds the name of a signal, which the text does not have. */

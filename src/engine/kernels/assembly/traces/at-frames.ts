@@ -1,10 +1,11 @@
 /** Reads the stack traces of the JVM, .NET and Node.js, whose frames start with `at` and follow their exception. */
 
+import { beforeDigits } from "../ascii";
 import { afterLast } from "../bytes";
 import { customClassBefore } from "./custom-classes";
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
-import { after, beforeDigits, byteAt, endsWith, equals, find, findEnd, startsWith } from "./text";
+import { after, byteAt, endsWith, equals, find, findEnd, startsWith } from "./text";
 import { CURSOR, TraceLine } from "./trace-line";
 import { PARSED, ROOT, takeCause, takeFrame, takeWrapper, wantsFrame } from "./trace-model";
 

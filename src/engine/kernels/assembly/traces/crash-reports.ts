@@ -3,10 +3,10 @@
  * These rules apply only to a record in which no other reader has found a trace. The functions leave their result in `PARSED`.
  */
 
-import { isUpper } from "../ascii";
+import { isIdentifierByte, isUpper } from "../ascii";
 import { afterLast } from "../bytes";
 import { abortIn, mayBeAbort, shellReportIn } from "./abort-lines";
-import { isIdentifierByte, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
+import { isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { after, byteAt, endsWith, find, findEnd, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED } from "./trace-model";

@@ -1,18 +1,12 @@
 /** Finds `Type: message` in a line, and the line that heads a list of frames. The results are in `PARSED`. */
 
-import { isLetter, isUpper } from "../ascii";
-import { isWordByte } from "../vector";
+import { isIdentifierByte, isLetter, isUpper } from "../ascii";
 import { after, byteAt, endsWith, equals, findEnd, startsWith } from "./text";
 import { PEEK, TraceLine } from "./trace-line";
 import { PARSED, Thrown } from "./trace-model";
 
 const FALLBACK = changetype<Thrown>(memory.data(offsetof<Thrown>()));
 const SAVED = changetype<Thrown>(memory.data(offsetof<Thrown>()));
-
-@inline
-export function isIdentifierByte(byte: u32): bool {
-  return isWordByte(byte) || byte == 0x5f;
-}
 
 /** Also accepts `.`, `$`, `\`, `+`, `<` and `>`. Python has `f.<locals>.Error`, and .NET has `Outer+Error`. */
 @inline

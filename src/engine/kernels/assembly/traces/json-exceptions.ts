@@ -4,7 +4,8 @@
  *     "throwable":{"className":"java.io.IOException","message":"full","stepArray":[{"className":"a.B","methodName":"c",…}],"cause":{…}}
  */
 
-import { isUpper, QUOTE } from "../ascii";
+import { QUOTE } from "../ascii";
+import { hasWord } from "../masking/characters";
 import { isCapitalized, isNamedAsException, isQualified } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
 import { byteAt, endsWith, equals, find, findLast, startsWith } from "./text";
@@ -24,12 +25,7 @@ let frameStart: usize = 0;
 
 /** `word` is in lowercase. */
 function keyHasAt(at: usize, word: string): bool {
-  if (at < key || at + usize(word.length) > keyEnd) return false;
-  for (let index = 0; index < word.length; index++) {
-    const byte = byteAt(at + index);
-    if ((isUpper(byte) ? byte | 0x20 : byte) != u32(load<u16>(changetype<usize>(word) + 2 * index))) return false;
-  }
-  return true;
+  return at >= key && at + usize(word.length) <= keyEnd && hasWord(at, word);
 }
 
 function keyEndsWith(word: string): bool {

@@ -5,7 +5,7 @@
 
 import { afterDigits, isDigit } from "../ascii";
 import { maskMessage } from "../mask-patterns";
-import { i64At, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "../vector";
+import { i64At, setSpan, spanAddress, spanLength, spanOf, Vector } from "../vector";
 import { mayBeAbort } from "./abort-lines";
 import { isAtFrame, readAtFrames } from "./at-frames";
 import { crashReportIn } from "./crash-reports";
@@ -172,8 +172,7 @@ function writeSignature(target: usize): usize {
 function setValue(out: Vector, row: u32, start: usize, written: usize): usize {
   let end = written;
   if (end > start + MAX_VALUE_BYTES) for (end = start + MAX_VALUE_BYTES; end > start && (byteAt(end) & 0xc0) == 0x80; ) end--;
-  setI64(out, row, spanOf(start, u32(end - start)));
-  setNull(out, row, 0);
+  setSpan(out, row, start, end, 0);
   return end;
 }
 

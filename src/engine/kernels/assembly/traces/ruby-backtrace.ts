@@ -1,10 +1,10 @@
 /** Reads the backtraces of Ruby, as the interpreter, `Logger`, Rails, Sinatra and Sidekiq print them. Causes come last. */
 
-import { COLON, isUpper } from "../ascii";
+import { beforeDigits, COLON, isIdentifierByte, isUpper } from "../ascii";
 import { afterLast } from "../bytes";
-import { isCapitalized, isIdentifierByte, isNamedAsException } from "./exception-lines";
+import { isCapitalized, isNamedAsException } from "./exception-lines";
 import { isOwnPath } from "./library-code";
-import { after, beforeDigits, byteAt, endsWith, find, findEnd, startsWith } from "./text";
+import { after, byteAt, endsWith, find, findEnd, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
 

@@ -1,7 +1,5 @@
 /** Tests on a range of bytes [at, end). Words are ASCII. Loads may read up to 32 bytes past a range. */
 
-import { isDigit } from "../ascii";
-
 @inline
 export function byteAt(at: usize): u32 {
   return load<u8>(at);
@@ -65,10 +63,4 @@ export function findLast(start: usize, end: usize, word: string): usize {
     if (hasWordAt(at - usize(word.length), word)) return at - usize(word.length);
   }
   return 0;
-}
-
-export function beforeDigits(start: usize, end: usize): usize {
-  let at = end;
-  while (at > start && isDigit(byteAt(at - 1))) at--;
-  return at;
 }
