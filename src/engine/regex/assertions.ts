@@ -20,6 +20,10 @@ export const NON_WORD_BYTE = 0x20;
 export const representativeOf = (byte: number): number =>
   byte === NEWLINE ? byte : isWordByte(byte) ? A_WORD_BYTE : NON_WORD_BYTE;
 
+/** Like {@link representativeOf}, but a program without boundaries distinguishes no bytes. */
+export const contextOf = (byte: number, hasBoundaries: boolean): number =>
+  hasBoundaries ? representativeOf(byte) : NON_WORD_BYTE;
+
 /** Returns whether a program asserts word or line boundaries. */
 export const hasBoundaries = (instructions: readonly Instruction[]): boolean =>
   instructions.some((entry) => entry.kind === "assert" && /border$|^line-/.test(entry.assertion));

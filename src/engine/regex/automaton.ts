@@ -5,12 +5,12 @@
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import {
+  contextOf,
   FIRST_CONTINUATION_BYTE,
   hasBoundaries,
   holdsAt,
   isContinuation,
   NON_WORD_BYTE,
-  representativeOf,
 } from "./assertions.js";
 import { BYTES, byteClasses } from "./byte-classes.js";
 import type { PatternNode } from "./pattern.js";
@@ -113,11 +113,7 @@ export class AutomatonBuilder {
     if (state === undefined || number <= FOUND_STATE) return number;
     if (byte === undefined) return this.#closure(state, undefined) === "found" ? FOUND_STATE : DEAD_STATE;
     // Assertions distinguish only a few kinds of bytes, and the others share their closure.
-    const kind = isContinuation(byte)
-      ? FIRST_CONTINUATION_BYTE
-      : this.#hasBoundaries
-        ? representativeOf(byte)
-        : NON_WORD_BYTE;
+    const kind = isContinuation(byte) ? FIRST_CONTINUATION_BYTE : contextOf(byte, this.#hasBoundaries);
     return this.#next(
       getOrCreate(this.#closures, number * BYTES + kind, () => this.#closure(state, byte)),
       byte,
@@ -149,7 +145,7 @@ export class AutomatonBuilder {
     }
     // A match may start anywhere.
     entered.add(this.#program.start);
-    const before = this.#hasBoundaries ? representativeOf(byte) : NON_WORD_BYTE;
+    const before = contextOf(byte, this.#hasBoundaries);
     return this.#numberOf({ entered: [...entered].sort((left, right) => left - right), before });
   }
 

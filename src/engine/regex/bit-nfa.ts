@@ -3,10 +3,11 @@
  * it. This stays small where a DFA explodes, as for `a.{60}b`. The kernel runs it as a bit-parallel NFA.
  */
 
-import { hasBoundaries } from "./assertions.js";
+import { hasBoundaries, NON_WORD_BYTE } from "./assertions.js";
 import { MAX_CODE_POINT } from "./code-sets.js";
 import type { CodeRange } from "./pattern.js";
 import type { PatternProgram } from "./pattern-program.js";
+import { closureOf } from "./thread-closure.js";
 
 const MAX_POSITIONS = 128;
 const ASCII = 128;
@@ -43,20 +44,11 @@ export function buildBitNfa(program: PatternProgram): BitNfa | undefined {
   if (indexes.length > MAX_POSITIONS || hasBoundaries(instructions)) return undefined;
   const numbers = new Map(indexes.map((index, number) => [index, number]));
   const reach = (from: number, isAtStart: boolean, isAtEnd: boolean): Reached => {
-    const seen = new Set<number>();
-    const pending = [from];
+    const around = { before: isAtStart ? undefined : NON_WORD_BYTE, after: isAtEnd ? undefined : NON_WORD_BYTE };
     let [positions, isMatch] = [0n, false];
-    for (let index = pending.pop(); index !== undefined; index = pending.pop()) {
-      const instruction = instructions[index];
-      if (instruction === undefined || seen.has(index)) continue;
-      seen.add(index);
-      if (instruction.kind === "match") isMatch = true;
-      else if (instruction.kind === "point") positions |= 1n << BigInt(numbers.get(index) ?? 0);
-      else if (instruction.kind === "fork") pending.push(...instruction.targets);
-      else if (instruction.kind === "mark") pending.push(instruction.next);
-      else if (instruction.kind === "assert" && (instruction.assertion === "text-start" ? isAtStart : isAtEnd)) {
-        pending.push(instruction.next);
-      }
+    for (const { at } of closureOf(instructions, [{ at: from, source: 0, slots: [] }], around).active) {
+      if (instructions[at]?.kind === "match") isMatch = true;
+      else positions |= 1n << BigInt(numbers.get(at) ?? 0);
     }
     return { positions, isMatch };
   };

@@ -95,9 +95,7 @@ export function extractGroup(text: string, pattern: string, group: number): stri
   const { matcher } = compilePattern(pattern);
   const length = write(text);
   const captures = matcher.find(scratch, length);
-  const start = captures?.[2 * group] ?? -1;
-  const end = captures?.[2 * group + 1] ?? -1;
-  return start < 0 || end < 0 ? "" : scratch.toString("utf8", start, end);
+  return captures === undefined ? "" : groupText(captures, group);
 }
 
 /** Returns a group of each match, or null where the group did not participate. */

@@ -4,6 +4,7 @@
  * built on first use.
  */
 
+import { getOrCache } from "../../base/get-or-create.js";
 import { type Captures, NON_WORD_BYTE, representativeOf, type Surroundings } from "./assertions.js";
 import type { PatternProgram } from "./pattern-program.js";
 import { type CaptureSource, closureOf, type Thread } from "./thread-closure.js";
@@ -164,12 +165,7 @@ export class GroupMatcher {
 
   #stateOf(threads: readonly number[], deadThreads: number, isFound: boolean, before: number | undefined): State {
     const name = `${threads.join(" ")},${deadThreads},${isFound},${before}`;
-    const cached = this.#states.get(name);
-    if (cached !== undefined) return cached;
-    if (this.#states.size >= MAX_STATES) this.#states.clear();
-    const state: State = { threads, deadThreads, isFound, before, steps: [] };
-    this.#states.set(name, state);
-    return state;
+    return getOrCache(this.#states, MAX_STATES, name, () => ({ threads, deadThreads, isFound, before, steps: [] }));
   }
 }
 

@@ -173,22 +173,16 @@ class PatternParser {
     if (group.depth >= MAX_NESTING) throw reader.failure(`groups are nested more than ${MAX_NESTING} levels deep`);
     reader.skip(1);
     const inner: GroupState = { depth: group.depth + 1, flags: group.flags };
+    const named = reader.takeMatch(this.#isLinePattern ? /\?P?<([A-Za-z_]\w*)(?::(\w*))?>/y : /\?P?<([A-Za-z_]\w*)>/y);
     let index: number | undefined;
-    let named: RegExpExecArray | undefined;
-    if (reader.isNext("?")) {
-      named = reader.takeMatch(this.#isLinePattern ? /\?P?<([A-Za-z_]\w*)(?::(\w*))?>/y : /\?P?<([A-Za-z_]\w*)>/y);
-      if (named === undefined) {
-        const flags = this.#flags(group.flags);
-        if (reader.take(")")) {
-          group.flags = flags;
-          return { kind: "empty" };
-        }
-        reader.skip(1);
-        inner.flags = flags;
-      } else {
-        this.#groups += 1;
-        index = this.#groups;
+    if (named === undefined && reader.isNext("?")) {
+      const flags = this.#flags(group.flags);
+      if (reader.take(")")) {
+        group.flags = flags;
+        return { kind: "empty" };
       }
+      reader.skip(1);
+      inner.flags = flags;
     } else {
       this.#groups += 1;
       index = this.#groups;

@@ -1,8 +1,7 @@
 /** Compiles a pattern to a Thompson NFA over bytes or code points, with instructions for captures and assertions. */
 
 import { MAX_CODE_POINT } from "./code-sets.js";
-import type { AssertionKind, CodeRange, PatternNode } from "./pattern.js";
-import { PatternError } from "./pattern.js";
+import { type AssertionKind, type CodeRange, PatternError, type PatternNode } from "./pattern.js";
 import { type ByteRange, utf8Sequences } from "./utf8-ranges.js";
 
 /** Targets are instruction indexes. */

@@ -9,10 +9,7 @@ export interface RequiredLiteral {
   readonly isAtStart: boolean;
 }
 
-interface Run {
-  text: string;
-  readonly isAtStart: boolean;
-}
+type Run = RequiredLiteral & { text: string };
 
 /** Returns the longest literal that the pattern requires, or undefined. */
 export function requiredLiteral(node: PatternNode): RequiredLiteral | undefined {

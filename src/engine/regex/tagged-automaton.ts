@@ -6,11 +6,11 @@
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import {
+  contextOf,
   FIRST_CONTINUATION_BYTE,
   hasBoundaries,
   isContinuation,
   NON_WORD_BYTE,
-  representativeOf,
   type Surroundings,
 } from "./assertions.js";
 import { BYTES, byteClasses } from "./byte-classes.js";
@@ -90,7 +90,7 @@ class TaggedBuilder {
     for (const isFound of [false, true]) this.#numberOf({ entered: [], isFound, before: NON_WORD_BYTE });
     this.#numberOf({ entered: [this.#start], isFound: false, before: undefined });
     const laterStarts = samples.map((byte) =>
-      this.#numberOf({ entered: [this.#start], isFound: false, before: this.#contextOf(byte) }),
+      this.#numberOf({ entered: [this.#start], isFound: false, before: contextOf(byte, this.#hasBoundaries) }),
     );
     let maxThreads = 0;
     for (let number = 0; number < this.#open.length; number += 1) {
@@ -114,9 +114,12 @@ class TaggedBuilder {
   /** `closures` caches the state's closures, which are equal for all bytes that no assertion distinguishes. */
   #step(state: OpenState, after: number | undefined, closures: Map<number | undefined, Closure>): TaggedStep {
     const kind =
-      after === undefined ? undefined : isContinuation(after) ? FIRST_CONTINUATION_BYTE : this.#contextOf(after);
-    const closure = closures.get(kind) ?? this.#closure(state, { before: state.before, after });
-    closures.set(kind, closure);
+      after === undefined
+        ? undefined
+        : isContinuation(after)
+          ? FIRST_CONTINUATION_BYTE
+          : contextOf(after, this.#hasBoundaries);
+    const closure = getOrCreate(closures, kind, () => this.#closure(state, { before: state.before, after }));
     this.#work += closure.visited;
     const threads: Thread[] = [];
     let match: CaptureSource | undefined;
@@ -138,14 +141,9 @@ class TaggedBuilder {
     const next = {
       entered: threads.map(({ at }) => at),
       isFound: state.isFound || match !== undefined,
-      before: this.#contextOf(after ?? NON_WORD_BYTE),
+      before: contextOf(after ?? NON_WORD_BYTE, this.#hasBoundaries),
     };
     return { next: this.#numberOf(next), threads, match };
-  }
-
-  /** Returns a representative of a byte for the pattern's assertions. */
-  #contextOf(byte: number): number {
-    return this.#hasBoundaries ? representativeOf(byte) : NON_WORD_BYTE;
   }
 
   #closure({ entered }: OpenState, around: Surroundings): Closure {

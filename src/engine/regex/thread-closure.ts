@@ -1,4 +1,4 @@
-/** The epsilon closure with capture tracking, shared by the tagged DFA and the lazy DFA. */
+/** The epsilon closure with capture tracking, shared by the tagged DFA, the lazy DFA and the bit-parallel NFA. */
 
 import { holdsAt, type Surroundings } from "./assertions.js";
 import type { Instruction } from "./pattern-program.js";
