@@ -6,6 +6,7 @@
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, LINE_BYTES, PROBE, SPAN_BYTES, VECTOR } from "../kernels/layout.js";
+import { storeFields, storeWords } from "../kernels/store-words.js";
 import type { ValueType } from "../plan.js";
 
 /** A typed column. */
@@ -172,11 +173,7 @@ export class Batch {
 
   /** Stores an array or structure of u32 values. */
   storeWords(words: readonly number[]): Address {
-    const address = this.#allocate(Math.max(1, words.length) * 4);
-    words.forEach((word, index) => {
-      this.kernels.memory.view.setUint32(address + index * 4, word, true);
-    });
-    return address;
+    return storeWords(this.kernels, words, Math.max(1, words.length) * 4);
   }
 
   #usingBuffers<Value>(used: Map<ValueType, number> | undefined, create: () => Value): Value {
@@ -190,13 +187,7 @@ export class Batch {
   }
 
   #describe(type: ValueType, values: Address, stride: number, nulls: Address, nullStride: number): Column {
-    const vector = this.#allocate(VECTOR.sizeBytes);
-    const { view } = this.kernels.memory;
-    view.setUint32(vector + VECTOR.values, values, true);
-    view.setUint32(vector + VECTOR.stride, stride, true);
-    view.setUint32(vector + VECTOR.nulls, nulls, true);
-    view.setUint32(vector + VECTOR.nullStride, nullStride, true);
-    return { type, vector };
+    return { type, vector: storeFields(this.kernels, VECTOR, { values, stride, nulls, nullStride }) };
   }
 
   #allocateProbe(): Address {
@@ -204,14 +195,7 @@ export class Batch {
     const keys = this.#allocate(this.capacity * SPAN_BYTES);
     const nullMasks = this.#allocate(this.capacity * 4);
     const candidates = this.#allocate(this.capacity * 4);
-    const probe = this.#allocate(PROBE.sizeBytes);
-    const { view } = this.kernels.memory;
-    view.setUint32(probe + PROBE.hashes, hashes, true);
-    view.setUint32(probe + PROBE.keys, keys, true);
-    view.setUint32(probe + PROBE.nullMasks, nullMasks, true);
-    view.setUint32(probe + PROBE.candidates, candidates, true);
-    view.setUint32(probe + PROBE.groups, this.groups, true);
-    return probe;
+    return storeFields(this.kernels, PROBE, { hashes, keys, nullMasks, candidates, groups: this.groups });
   }
 
   #allocate(sizeBytes: number): Address {

@@ -1,5 +1,6 @@
 /** Decodes one stored column into the batches of its block. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LOAD_SLACK_BYTES } from "../kernels/layout.js";
@@ -29,8 +30,7 @@ export class ColumnDecoder {
     this.#region = memory.enlarge(undefined, tableBytes + bytes.length + LOAD_SLACK_BYTES);
     const table = this.#region.address;
     this.#planes = table + tableBytes;
-    // Unlike `set`, `fill` copies to shared memory at full speed.
-    if (bytes.length > 0) memory.texts.fill(bytes, this.#planes, this.#planes + bytes.length);
+    memory.write(bytes, this.#planes);
     if (coding.kind !== "dictionary") {
       memory.view.setBigInt64(table, BigInt(coding.base) + shift, true);
       memory.view.setBigInt64(table + CELL_BYTES, BigInt(coding.unit), true);
@@ -67,8 +67,7 @@ export class ColumnDecoder {
     const copies = this.#batch.shared("stored strings", () => new Map<string, Address>());
     const start = memory.view.getUint32(span, true);
     const text = memory.texts.toString("latin1", start, start + memory.view.getUint32(span + 4, true));
-    const copy = copies.get(text) ?? this.#batch.storeBytes(Buffer.from(text, "latin1"));
-    copies.set(text, copy);
+    const copy = getOrCreate(copies, text, () => this.#batch.storeBytes(Buffer.from(text, "latin1")));
     memory.view.setUint32(span, copy, true);
   }
 }

@@ -1,15 +1,13 @@
 /** The index of an ASOF JOIN: the right rows, sorted by the join keys and then toward the closest match. */
 
+import { SORTED_ROW_BYTES } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { BATCH_ROWS, SORT_ENTRY_BYTES } from "../kernels/layout.js";
+import { BATCH_ROWS } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { storeOrder } from "../partial/kernel-order.js";
 import type { FinishPlan, JoinStep } from "../plan.js";
 import type { PairSide } from "./row-pairs.js";
-
-/** A sort entry, and as much scratch space. */
-export const SORTED_ROW_BYTES = 2 * SORT_ENTRY_BYTES;
 
 /** A side of the join, with the output columns of its query. */
 type SortedSide = PairSide & Pick<FinishPlan, "columns">;

@@ -10,6 +10,7 @@ import { getOrCreate } from "../../base/get-or-create.js";
 import { Batch, type Column } from "../batches/batch.js";
 import type { RowBatches } from "../batches/row-batches.js";
 import { noFailures, type Step } from "../batches/step.js";
+import { SORTED_ROW_BYTES } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
@@ -18,7 +19,7 @@ import { ExpressionCompiler } from "../operators/expressions.js";
 import { SPILL_PARTITIONS } from "../partial/spilled-table.js";
 import { type JoinStep, lastStageOf, type QueryPlan, type RowColumn } from "../plan.js";
 import { type MemoryBudget, SpillError } from "../spill-space.js";
-import { ClosestIndex, SORTED_ROW_BYTES } from "./closest-index.js";
+import { ClosestIndex } from "./closest-index.js";
 import { JoinInput, type PartitionRange } from "./join-input.js";
 import { type PairColumn, type PairSide, RowPairs } from "./row-pairs.js";
 
@@ -96,7 +97,7 @@ export class HashJoin {
   /** Fills both lists with one batch of pairs at a time, and yields its size. */
   *#pairs(): Generator<number> {
     const keepMatches = this.#matchFilter();
-    for (const { range, indexed } of this.#closest === undefined ? this.#ranges() : this.#rightRanges()) {
+    for (const { range, indexed } of this.#ranges()) {
       const probed = indexed === this.left ? this.right : this.left;
       indexed.input.load(range);
       this.#index(indexed.input);
@@ -114,17 +115,22 @@ export class HashJoin {
   /** Divides the partitions into ranges in which one side fits in memory, and names that side. */
   *#ranges(): Iterable<{ readonly range: PartitionRange; readonly indexed: Side }> {
     const { left, right } = this;
-    const [whole] = [right, left]
+    const isAsOf = this.#closest !== undefined;
+    const [whole] = (isAsOf ? [right] : [right, left])
       .filter(({ input }) => !input.isSpilled)
       .sort((one, other) => one.input.rows.rowCount - other.input.rows.rowCount);
     if (whole !== undefined) {
       yield { range: [0, SPILL_PARTITIONS], indexed: whole };
       return;
     }
+    if (isAsOf) left.input.spillAll();
     let [from, leftBytes, rightBytes] = [0, 0, 0];
     for (let partition = 0; partition < SPILL_PARTITIONS; partition += 1) {
-      const [leftAdded, rightAdded] = [left.input.bytesOf(partition), right.input.bytesOf(partition)];
-      if (Math.min(leftAdded, rightAdded) > this.#sideBytes) throw tooSkewed(Math.min(leftAdded, rightAdded));
+      // The left side of an ASOF JOIN is never indexed.
+      const leftAdded = isAsOf ? Number.POSITIVE_INFINITY : left.input.bytesOf(partition);
+      const rightAdded = right.input.bytesOf(partition, isAsOf ? SORTED_ROW_BYTES : undefined);
+      const smaller = Math.min(leftAdded, rightAdded);
+      if (smaller > this.#sideBytes) throw isAsOf ? tooManyCandidates(smaller) : tooSkewed(smaller);
       if (Math.min(leftBytes + leftAdded, rightBytes + rightAdded) > this.#sideBytes) {
         yield { range: [from, partition], indexed: leftBytes < rightBytes ? left : right };
         [from, leftBytes, rightBytes] = [partition, 0, 0];
@@ -133,23 +139,6 @@ export class HashJoin {
       rightBytes += rightAdded;
     }
     yield { range: [from, SPILL_PARTITIONS], indexed: leftBytes < rightBytes ? left : right };
-  }
-
-  /** Divides the partitions into ranges in which the right side fits in memory. */
-  *#rightRanges(): Iterable<{ readonly range: PartitionRange; readonly indexed: Side }> {
-    const { left, right } = this;
-    let [from, bytes] = [0, 0];
-    if (right.input.isSpilled) left.input.spillAll();
-    for (let partition = 0; right.input.isSpilled && partition < SPILL_PARTITIONS; partition += 1) {
-      const added = right.input.bytesOf(partition, SORTED_ROW_BYTES);
-      if (added > this.#sideBytes) throw tooManyCandidates(added);
-      if (bytes + added > this.#sideBytes) {
-        yield { range: [from, partition], indexed: right };
-        [from, bytes] = [partition, 0];
-      }
-      bytes += added;
-    }
-    yield { range: [from, SPILL_PARTITIONS], indexed: right };
   }
 
   #index({ rows }: JoinInput): void {

@@ -21,8 +21,8 @@ const BATCH_GROWTH_ROWS = 2 * BATCH_ROWS;
 /** Rows are passed to other threads in blocks of this size. Only an oversized row gets a larger block. */
 const ARENA_BLOCK_BYTES = 512 * 1024;
 
-/** Scratch memory per row for a top-N selection. */
-const SORTED_ROW_BYTES = 2 * SORT_ENTRY_BYTES;
+/** Memory per row for sorting: an entry, and as much scratch space. */
+export const SORTED_ROW_BYTES = 2 * SORT_ENTRY_BYTES;
 
 interface Block {
   readonly region: Region;
@@ -174,9 +174,7 @@ export class GroupTable {
     const { memory } = this.#kernels;
     this.reset();
     for (const { region } of this.#blocks.splice(0)) memory.release(region);
-    this.#arenaBytes = 0;
-    this.#set(GROUP_TABLE.arenaTop, 0);
-    this.#set(GROUP_TABLE.arenaEnd, 0);
+    this.#emptyArena();
     const isKept = ({ sizeBytes }: Region): boolean => sizeBytes === 2 ** INITIAL_SLOT_BITS * SLOT_BYTES;
     const slotRegions = this.#slotRegions.splice(0);
     this.#slotRegions.push(...slotRegions.filter(isKept));
@@ -228,9 +226,7 @@ export class GroupTable {
 
   /** Fills the first `count` entries of `groups` with the row of the empty key. */
   lookupSingle(groups: Address, count: number): void {
-    this.#resume(count, (from) =>
-      from < count ? this.#kernels.call.lookupSingleGroup(this.address, groups, count) : count,
-    );
+    this.#resume(count, () => this.#kernels.call.lookupSingleGroup(this.address, groups, count));
   }
 
   lookupFixed(column: VectorAddress, selection: Address, groups: Address, count: number): void {

@@ -2,6 +2,7 @@
 
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { KEY_KIND, type ScanMask } from "../../job/masks.js";
 import { formatByName } from "../formats/definitions/formats.js";
 import type { FieldOperation, Format } from "../formats/model/format.js";
@@ -182,8 +183,5 @@ const layouts = new Cache<string, ColumnLayout>({
 
 /** `format` is a resolved format string without segments. */
 export function columnLayoutOf(format: string, mask: ScanMask): ColumnLayout {
-  const key = `${mask.layers.join(" ")}\n${format}`;
-  const layout = layouts.get(key) ?? new ColumnLayout(format, mask);
-  layouts.set(key, layout);
-  return layout;
+  return getOrCreate(layouts, `${mask.layers.join(" ")}\n${format}`, () => new ColumnLayout(format, mask));
 }

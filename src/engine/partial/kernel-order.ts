@@ -5,6 +5,7 @@ import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ORDER_FLAG, ORDER_KIND, RANK_KIND, ROW_ORDER, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
+import { storeFields, storeWords } from "../kernels/store-words.js";
 import type { SortKey } from "../plan.js";
 import type { Partitioning } from "./group-rows.js";
 import type { PartialSchema } from "./partial-schema.js";
@@ -129,7 +130,7 @@ export class KernelOrder {
  * Writes the `RowOrder` of assembly/order-rows.ts. Returns undefined if a sort key is neither a key nor an accumulator.
  */
 export function storeOrder(
-  { memory }: Kernels,
+  kernels: Kernels,
   schema: Pick<PartialSchema, "groups" | "results">,
   sortKeys: readonly SortKey[],
 ): Address | undefined {
@@ -139,16 +140,9 @@ export function storeOrder(
     if (place === undefined) return undefined;
     words.push(...place, (descending ? ORDER_FLAG.descending : 0) | (nullsFirst ? ORDER_FLAG.nullsFirst : 0));
   }
-  const { address } = memory.allocate(ROW_ORDER.sizeBytes);
-  const keys = memory.allocate(Math.max(1, words.length) * 4).address;
-  const { view } = memory;
-  for (const [index, word] of words.entries()) view.setUint32(keys + index * 4, word, true);
-  view.setUint32(address + ROW_ORDER.keys, keys, true);
-  view.setUint32(address + ROW_ORDER.count, sortKeys.length, true);
-  view.setUint32(address + ROW_ORDER.fixedKeys, schema.groups.fixedKeys, true);
-  view.setUint32(address + ROW_ORDER.stringKeys, schema.groups.stringKeys, true);
-  view.setUint32(address + ROW_ORDER.bound, 0, true);
-  return address;
+  const keys = storeWords(kernels, words, Math.max(1, words.length) * 4);
+  const { fixedKeys, stringKeys } = schema.groups;
+  return storeFields(kernels, ROW_ORDER, { keys, count: sortKeys.length, fixedKeys, stringKeys, bound: 0 });
 }
 
 /** Returns the kind, position and null-mask bit of the value that a sort key reads. */

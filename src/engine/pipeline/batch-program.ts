@@ -13,8 +13,7 @@ import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical
 import { exceptionFieldsOf } from "../formats/canonical/exception-columns.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
-import type { RecordRule } from "../formats/lines/record-rule.js";
-import { recordRule } from "../formats/lines/record-rule.js";
+import { type RecordRule, recordRule } from "../formats/lines/record-rule.js";
 import { recordReachOf } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import { uncolorStep } from "../formats/steps/cleanup-steps.js";

@@ -68,7 +68,7 @@ export class SegmentedProgram {
       const segment = this.#segments[at];
       assert(segment !== undefined, "the first segment starts at the beginning of the file");
       const end = this.#segments[at + 1]?.start ?? Number.POSITIVE_INFINITY;
-      const count = this.#linesBefore(left, end - offset);
+      const count = partitionPoint(left, (row) => this.#lineStart(row) < end - offset);
       // A program overwrites the batch's line entries, so save those of the later segments.
       const rest = memory.bytes.slice(lines + count * LINE_BYTES, lines + left * LINE_BYTES);
       const program = this.#programOf(segment.format);
@@ -93,11 +93,6 @@ export class SegmentedProgram {
 
   #lineStart(row: number): Address {
     return this.#batch.kernels.memory.view.getUint32(this.#batch.lines + row * LINE_BYTES, true);
-  }
-
-  /** Counts the lines among the first `rows` that start before `address`, by binary search. */
-  #linesBefore(rows: number, address: number): number {
-    return partitionPoint(rows, (row) => this.#lineStart(row) < address);
   }
 
   #discoverSegments(rows: number, offset: number, directive: Uint8Array): void {

@@ -3,6 +3,7 @@
  * once.
  */
 
+import { lazy } from "../../base/lazy.js";
 import { Batch, type Column } from "../batches/batch.js";
 import type { ScanFailures, Step } from "../batches/step.js";
 import { CodeSteps } from "../code/code-steps.js";
@@ -130,16 +131,12 @@ interface DefinedDictionary {
  */
 function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPlan[]): readonly DefinedDictionary[] {
   const { batch } = compiler;
-  let scratch: Batch | undefined;
-  const scratchBatch = (): Batch => {
-    scratch ??= new Batch(batch.kernels);
-    return scratch;
-  };
+  const scratch = lazy(() => new Batch(batch.kernels));
   return stringUses(plans).flatMap(({ subject, calls }) => {
     const source = compiler.compile(subject);
     // Already interned, such as a constant.
     if (source.isInterned === true) return [];
-    const dictionary = new Dictionary(batch, source, { subject, calls, scratch: scratchBatch });
+    const dictionary = new Dictionary(batch, source, { subject, calls, scratch });
     compiler.addStep((rows) => dictionary.fill(rows));
     const results = dictionary.results.map((column, index) => ({ expression: calls[index], column }));
     const columns = [{ expression: subject, column: dictionary.column }, ...results].flatMap(

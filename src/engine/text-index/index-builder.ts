@@ -119,8 +119,7 @@ export class IndexBuilder {
     const { memory, call } = this.#kernels;
     this.#text = memory.enlarge(this.#text, text.length);
     const { address } = this.#text;
-    // Unlike `set`, `fill` copies to shared memory at full speed.
-    memory.texts.fill(text, address, address + text.length);
+    memory.write(text, address);
     if (call.addGrams(address, address + text.length, this.#column) === 0) this.#flags |= INCOMPLETE;
   };
 

@@ -97,12 +97,7 @@ function transpose(columns: readonly BuiltColumn[], rowCount: number, rows: Uint
 }
 
 /** The index is damaged, or of a version that this build cannot read. */
-class UnusableIndexError extends Error {
-  constructor() {
-    super("the index is damaged or of an unknown version");
-    this.name = "UnusableIndexError";
-  }
-}
+const unusable = (): Error => new Error("the index is damaged or of an unknown version");
 
 /** A computation that yields the ranges of the stored index that it needs, and is resumed with their bytes. */
 export type Reading<Result> = Generator<readonly ByteRange[], Result, readonly Uint8Array[]>;
@@ -119,10 +114,9 @@ export class StoredIndex {
   #columns: readonly Column[] = [];
 
   private constructor(header: Buffer) {
-    if (header.length < HEADER_BYTES || header.toString("latin1", 0, 4) !== MAGIC) throw new UnusableIndexError();
+    if (header.length < HEADER_BYTES || header.toString("latin1", 0, 4) !== MAGIC) throw unusable();
     this.#seal = header.readUInt32LE(16);
-    if (header.readUInt16LE(4) !== VERSION || crc32Of(header.subarray(0, 16)) !== this.#seal)
-      throw new UnusableIndexError();
+    if (header.readUInt16LE(4) !== VERSION || crc32Of(header.subarray(0, 16)) !== this.#seal) throw unusable();
     this.#rowCount = header.readUInt16LE(6) * 8;
     this.#columnCount = header.readUInt32LE(8);
   }
@@ -196,7 +190,7 @@ export class StoredIndex {
     const bytes = own.subarray(0, length);
     const isIntact =
       own.length === length + CHECKSUM_BYTES && own.readUInt32LE(length) === checksumOf(bytes, block, this.#seal);
-    if (!isIntact) throw new UnusableIndexError();
+    if (!isIntact) throw unusable();
     this.#blocks.set(block, bytes);
   }
 

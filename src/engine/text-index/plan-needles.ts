@@ -1,5 +1,6 @@
 /** Derives the needles with which a substring index can rule out the files of a scan. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { segmentsOf } from "../../job/format-segments.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
@@ -28,14 +29,8 @@ export function indexNeedlesOf(map: MapPlan, formats: readonly string[]): IndexN
     return undefined;
   }
   const known = new Map<string, boolean>();
-  const isCovered = (field: string): boolean => {
-    if (!known.has(field))
-      known.set(
-        field,
-        scanned.every((format) => isVerbatim(format, field)),
-      );
-    return known.get(field) === true;
-  };
+  const isCovered = (field: string): boolean =>
+    getOrCreate(known, field, () => scanned.every((format) => isVerbatim(format, field)));
   const clauses = disjunction(plans.map(({ filter }) => (filter === null ? [] : clausesOf(filter, isCovered))));
   const joinsLines = scanned.some(({ joins }) => joins?.part !== undefined);
   return clauses.length === 0 ? undefined : { clauses, joinsLines };

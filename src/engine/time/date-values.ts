@@ -1,5 +1,6 @@
 /** Applies the table of date layouts to the values of a column, each of which is a whole timestamp. Strings are Latin-1. */
 
+import { getOrCache } from "../../base/get-or-create.js";
 import { DOTNET_DATE, hasNoYear, layoutOf, layoutsIn } from "./date-layouts.js";
 import { findTime } from "./time-layouts.js";
 
@@ -29,16 +30,13 @@ export function layoutsOfValue(text: string, mayLackYear = false): readonly stri
   const isDate = DATE_ALONE.test(text);
   if (!isDate && !MAY_BE_TIME.test(text)) return [];
   const shape = text.slice(0, 3) + text.slice(3).replace(/\d/g, "0");
-  let layouts = knownLayouts.get(shape);
-  if (layouts === undefined) {
-    layouts = isDate
+  const layouts = getOrCache(knownLayouts, MAX_KNOWN, shape, () =>
+    isDate
       ? layoutsIn([text + MIDNIGHT.text]).flatMap((layout) =>
           layout.endsWith(MIDNIGHT.layout) ? layout.slice(0, -MIDNIGHT.layout.length) : [],
         )
-      : layoutsIn([text]);
-    if (knownLayouts.size >= MAX_KNOWN) knownLayouts.clear();
-    knownLayouts.set(shape, layouts);
-  }
+      : layoutsIn([text]),
+  );
   return mayLackYear ? layouts : layouts.filter((layout) => !hasNoYear(layout));
 }
 

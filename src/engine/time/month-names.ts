@@ -1,5 +1,7 @@
 /** The month names of `%B`, in the languages in which `journalctl` and Java are commonly run. */
 
+import { lazy } from "../../base/lazy.js";
+
 /** For each month, how its names start. ASCII letters are lowercase. */
 const STARTS = [
   "jan ene gen jän sty oca tammi янв січ",
@@ -16,14 +18,11 @@ const STARTS = [
   "dec dez déc dic des gru ara joulu дек гру",
 ];
 
-let names: readonly (readonly [start: string, month: number])[] | undefined;
-
 /** Returns the starts as UTF-8 bytes in Latin-1 strings, longest first, so that `marras` precedes `mar`. */
-export function monthNames(): readonly (readonly [start: string, month: number])[] {
-  names ??= STARTS.flatMap((starts, index) =>
+export const monthNames = lazy((): readonly (readonly [start: string, month: number])[] =>
+  STARTS.flatMap((starts, index) =>
     [...starts.split(" "), `${index + 1}月`, `${index + 1}월`].map(
       (start) => [Buffer.from(start).toString("latin1"), index + 1] as const,
     ),
-  ).sort(([left], [right]) => right.length - left.length);
-  return names;
-}
+  ).sort(([left], [right]) => right.length - left.length),
+);

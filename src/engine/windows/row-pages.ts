@@ -11,9 +11,9 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_TEXT_BYTES, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
+import { storeWords } from "../kernels/store-words.js";
 import type { RowColumn, ValueType } from "../plan.js";
 import type { MemoryBudget } from "../spill-space.js";
-import { storeWords } from "./store-words.js";
 
 export { PAGE_ROWS } from "../kernels/kernel-constants.js";
 

@@ -5,9 +5,9 @@ import type { Value } from "../../job/result.js";
 import { FRAME_UNITS } from "../kernels/kernel-constants.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
+import { storeWords } from "../kernels/store-words.js";
 import type { FrameBound, OutputColumn, WindowCall, WindowFrame, WindowStep } from "../plan.js";
 import { PAGE_ROWS, type RowPages } from "./row-pages.js";
-import { storeWords } from "./store-words.js";
 
 /** The functions of each kernel. */
 const RANKING = ["row_number", "rank", "dense_rank", "percent_rank", "cume_dist", "ntile"];

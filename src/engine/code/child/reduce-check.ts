@@ -2,6 +2,7 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { isTypedArray } from "node:util/types";
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { orElse } from "../../../base/or-else.js";
 import { encodeValue, ValueCopier } from "../value-codec.js";
 import { InvalidJob, type LoadedJob } from "./loaded-job.js";
@@ -42,10 +43,8 @@ export class ReduceCheck {
   }
 
   sample(key: unknown, value: unknown): void {
-    const name = encodeValue(key);
-    const samples = this.#samples.get(name) ?? { key, values: [], isRepeated: false };
+    const samples = getOrCreate(this.#samples, encodeValue(key), () => ({ key, values: [], isRepeated: false }));
     const { values } = samples;
-    this.#samples.set(name, samples);
     this.#copier.bytes += EMIT_BYTES;
     samples.isRepeated = values.length > 0;
     if (values.length < VALUES_PER_KEY && !values.some((known) => isDeepStrictEqual(known, value))) {

@@ -29,8 +29,7 @@ class Masker {
     this.#region = memory.enlarge(this.#region, capacity + workspaceBytes(capacity));
     const { address } = this.#region;
     const masked = memory.texts.subarray(address, address + text.length);
-    // Unlike `set`, `fill` copies into shared memory at full speed from any address.
-    if (text.length > 0) masked.fill(text);
+    memory.write(text, address);
     memory.bytes.fill(NEWLINE, address + text.length, address + text.length + SLACK_BYTES);
     const wrappers = call.findWrappers(address, text.length);
     let found = 0;
