@@ -8,6 +8,7 @@ import { escaped } from "./markup.js";
 import type { Panel, PanelRow } from "./report-model.js";
 import { figureColumns, labelText, type Report, statusTone, subtitleOf, summaryFigures } from "./report-texts.js";
 import { type ChartColumn, timelineChart, trendChart } from "./timeline-chart.js";
+import { twoDigits } from "./verdict/times.js";
 
 /** Returns the summary metrics as the contents of a `<dl>`. */
 export function summaryList(summary: Report["summary"]): string {
@@ -40,10 +41,8 @@ ${isDrawn ? `${timelineChart(columnsOf(panel.rows)).text}\n<details><summary>Dat
 const columnsOf = (rows: readonly PanelRow[]): readonly ChartColumn[] =>
   rows.flatMap((row) => {
     const name = labelText(row);
-    return row.hours?.map((hits, hour) => ({ name: `${name} ${hourText(hour)}`, hits })) ?? { ...row, name };
+    return row.hours?.map((hits, hour) => ({ name: `${name} ${twoDigits(hour)}:00`, hits })) ?? { ...row, name };
   });
-
-const hourText = (hour: number): string => `${String(hour).padStart(2, "0")}:00`;
 
 function table(
   panel: Panel,
@@ -93,7 +92,7 @@ export const bar = (share: number): string => (share > 0 ? `<i style="width:${(s
 /** Renders the hours of a day as a strip, darker for more requests. */
 function hoursOfDay(hours: readonly number[], highest: number): string {
   const cells = hours.map((hits, hour) => {
-    const title = `${hourText(hour)}: ${formatCount(hits)}`;
+    const title = `${twoDigits(hour)}:00: ${formatCount(hits)}`;
     return `<b title="${title}" style="opacity:${hits <= 0 ? 0 : Math.max(0.1, hits / highest).toFixed(2)}"></b>`;
   });
   return `<span class="hours">${cells.join("")}</span>`;

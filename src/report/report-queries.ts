@@ -72,6 +72,9 @@ export const select = (
   { where, tail = "" }: { readonly where?: string | undefined; readonly tail?: string } = {},
 ): string => `SELECT ${columns.join(", ")} FROM logs ${whereClause(parameters.where, where)} ${tail}`;
 
+export const groupByKeys = (keys: readonly string[]): string =>
+  `GROUP BY ${keys.map((_, index) => index + 1).join(", ")}`;
+
 /** Returns a query for the `top` values of `label`. Its rows are `label, hits, bytes`, and then `others`. */
 export function ranking(
   parameters: QueryParameters,
@@ -126,7 +129,7 @@ const QUERIES = {
       ...(parameters.fields.has("user_agent") ? [`${AGENT_KIND} AS agent`] : []),
     ];
     const columns = [...keys, ...traffic(parameters), visitors(parameters)];
-    return select(parameters, columns, { tail: `GROUP BY ${keys.map((_, index) => index + 1).join(", ")}` });
+    return select(parameters, columns, { tail: groupByKeys(keys) });
   },
   referrers: (parameters: QueryParameters) =>
     parameters.fields.has("referer")

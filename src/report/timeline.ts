@@ -5,7 +5,7 @@ import { groupBy } from "../base/group-by.js";
 import { isoTime } from "../base/iso-time.js";
 import { DAY_MS, HOUR_MS } from "../base/time-units.js";
 import type { Panel, PanelRow } from "./report-model.js";
-import { twoDigits } from "./verdict/times.js";
+import { twoDigits, wallTimeText } from "./verdict/times.js";
 
 /** An hour with at least one request. */
 export interface HourOfTraffic {
@@ -35,10 +35,7 @@ interface Unit {
 const HOURS: Unit = {
   name: "hour",
   indexOf: (timeMs) => Math.floor(timeMs / HOUR_MS),
-  labelOf: (hour) =>
-    isoTime(hour * HOUR_MS)
-      .slice(0, 16)
-      .replace("T", " "),
+  labelOf: (hour) => wallTimeText((hour * HOUR_MS) / 1000).slice(0, 16),
 };
 const DAYS: Unit = {
   name: "day",

@@ -4,11 +4,9 @@ import { fraction } from "../analysis/series/statistics.js";
 import { getOrCreate } from "../base/get-or-create.js";
 import { groupBy } from "../base/group-by.js";
 import { programName } from "../engine/front/sql.js";
-import type { AnswerRow } from "./answer-rows.js";
-import { totalOf } from "./answer-rows.js";
+import { type AnswerRow, totalOf } from "./answer-rows.js";
 import { countryName } from "./country-names.js";
-import type { Panel, PanelRow } from "./report-model.js";
-import { byHits } from "./report-model.js";
+import { byHits, type Panel, type PanelRow } from "./report-model.js";
 import { NO_AGENT_NAME } from "./report-queries.js";
 import { byPeriod, daysOrMonths } from "./timeline.js";
 

@@ -7,6 +7,7 @@ import {
   BOT,
   clock,
   dayOf,
+  groupByKeys,
   IS_BOT,
   PAGE_ASSETS,
   type QueryParameters,
@@ -16,8 +17,7 @@ import {
 } from "../report-queries.js";
 import { botNameOf } from "../visitor-panels.js";
 import { cellKey } from "./cell-key.js";
-import type { TableName } from "./cube.js";
-import { BUCKET_COUNT, BUCKET_GROWTH, FILE_PATTERN, NO_BUCKET, SHORTEST_SECONDS } from "./cube.js";
+import { BUCKET_COUNT, BUCKET_GROWTH, FILE_PATTERN, NO_BUCKET, SHORTEST_SECONDS, type TableName } from "./cube.js";
 
 interface ScanParameters extends QueryParameters {
   /** Overrides the SQL expression for a request's path. */
@@ -53,6 +53,8 @@ interface MemberRule {
   readonly countsVisitors?: true;
 }
 
+const OF_PEOPLE = { needs: "user_agent", where: () => `NOT ${IS_BOT}`, maxMembers: 60, countsVisitors: true } as const;
+
 /** The dimension of each table. */
 export const MEMBERS: Readonly<Record<Exclude<TableName, "total">, MemberRule>> = {
   page: {
@@ -78,20 +80,8 @@ export const MEMBERS: Readonly<Record<Exclude<TableName, "total">, MemberRule>> 
     countsVisitors: true,
   },
   client: { sql: addressOf, maxMembers: 200, isOpen: true },
-  browser: {
-    sql: () => "ua_browser(user_agent)",
-    needs: "user_agent",
-    where: () => `NOT ${IS_BOT}`,
-    maxMembers: 60,
-    countsVisitors: true,
-  },
-  system: {
-    sql: () => "ua_os(user_agent)",
-    needs: "user_agent",
-    where: () => `NOT ${IS_BOT}`,
-    maxMembers: 60,
-    countsVisitors: true,
-  },
+  browser: { sql: () => "ua_browser(user_agent)", ...OF_PEOPLE },
+  system: { sql: () => "ua_os(user_agent)", ...OF_PEOPLE },
   bot: {
     sql: () => BOT,
     cell: `coalesce(user_agent, '${NO_AGENT}')`,
@@ -179,9 +169,6 @@ function cellColumn(parameters: QueryParameters, { slotSeconds, sections }: Cell
   return `${cellKey(parameters, slotSeconds, section)} AS cell`;
 }
 
-const groupBy = (count: number): string =>
-  `GROUP BY ${Array.from({ length: count }, (_, index) => index + 1).join(", ")}`;
-
 /** Tables whose byte counts the page shows; totals come from the status table. Bytes are the page's largest column. */
 const WITH_BYTES: readonly MemberTable[] = ["page", "file", "status", "client", "host", "node"];
 
@@ -197,7 +184,7 @@ export function cellQuery(parameters: QueryParameters, shape: CellShape, name: M
   ];
   const where = MEMBERS[name].where?.(asScanned(parameters), shape.ownSites);
   const bytes = WITH_BYTES.includes(name) ? [`sum(${sent(parameters)}) AS bytes`] : [];
-  return select(parameters, [...keys, "count(*) AS hits", ...bytes], { where, tail: groupBy(keys.length) });
+  return select(parameters, [...keys, "count(*) AS hits", ...bytes], { where, tail: groupByKeys(keys) });
 }
 
 /**
@@ -221,5 +208,5 @@ export function visitorQuery(parameters: QueryParameters, shape: CellShape, tabl
   // Sample different addresses each day. Otherwise one daily visitor could represent thousands.
   const step = shape.visitorStep;
   const where = step === 1 ? undefined : `(hash(client_addr) % ${step} + ${dayOf(parameters)}) % ${step} = 0`;
-  return select(parameters, [...keys, "count(*) AS hits"], { where, tail: groupBy(keys.length) });
+  return select(parameters, [...keys, "count(*) AS hits"], { where, tail: groupByKeys(keys) });
 }

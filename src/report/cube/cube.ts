@@ -3,6 +3,7 @@
  * A filtered panel is the sum of the selected cells. The cube is plain JSON, built by logmr and read in the browser.
  */
 
+import type { InputSummary } from "../report-model.js";
 import type { SlotGrid } from "../time-slots.js";
 import type { Verdict } from "../verdict/verdict.js";
 
@@ -32,13 +33,10 @@ export interface CubeTable {
 }
 
 /** One entry per distinct combination of visitor and dimensions, sorted by visitor. */
-export interface CubeVisitors {
+export interface CubeVisitors extends Pick<CubeTable, "slots" | "kinds" | "sections"> {
   /** Fraction of visitors included, from 0 to 1. Large logs are sampled. */
   readonly share: number;
   readonly visitors: readonly number[];
-  readonly slots: readonly number[];
-  readonly kinds: readonly number[];
-  readonly sections: readonly number[];
   /** Indexes into the names of each table that counts visitors, or -1. */
   readonly members: Readonly<Partial<Record<TableName, readonly number[]>>>;
 }
@@ -60,12 +58,9 @@ export type TableName =
   | "country"
   | "hour";
 
-export interface Cube extends SlotGrid {
+export interface Cube extends SlotGrid, Pick<InputSummary, "logBytes" | "lines" | "unparsed"> {
   /** Display name of the input. */
   readonly name: string;
-  readonly logBytes: number;
-  readonly lines: number;
-  readonly unparsed: number;
   /** The first unparsed lines. */
   readonly unparsedLines: readonly string[];
   /** Time zone of all times in the cube. Absent for UTC. */

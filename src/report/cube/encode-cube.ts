@@ -4,8 +4,7 @@ import { constants, deflateRawSync } from "node:zlib";
 import { widerSlots } from "../time-slots.js";
 import { MAX_SECTIONS } from "./cell-key.js";
 import { summedCells } from "./cell-table.js";
-import type { Cube, CubeTable, CubeVisitors, TableName } from "./cube.js";
-import { memberIndexes } from "./cube.js";
+import { type Cube, type CubeTable, type CubeVisitors, memberIndexes, type TableName } from "./cube.js";
 
 /** Reports are sent by email and opened on phones. */
 export const MAX_CHARACTERS = 700_000;

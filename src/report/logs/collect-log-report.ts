@@ -12,8 +12,7 @@ import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { gridOf, isWithin } from "../collect-verdict.js";
 import { isoTime } from "../figures.js";
-import type { Panel, PanelRow } from "../report-model.js";
-import { byHits } from "../report-model.js";
+import { byHits, type Panel, type PanelRow } from "../report-model.js";
 import type { SlotGrid } from "../time-slots.js";
 import { MIN_SHARE, missingEvidence } from "../verdict/evidence.js";
 import { type Change, changesOf } from "../verdict/findings.js";
@@ -21,7 +20,7 @@ import { incidentQueries, spanOf, withIncidents } from "../verdict/incident.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf } from "../verdict/periods.js";
 import { conclude } from "../verdict/verdict.js";
 import { actorPanel, actorPanelsOf, actorsQuery } from "./actor-panels.js";
-import { countLevels, type LevelClass, levelClassOf } from "./level-classes.js";
+import { countLevels, levelClassOf } from "./level-classes.js";
 import { type LevelBars, levelBars, levelsPanel, MAX_BARS } from "./levels-panel.js";
 import { contextsOf, type RecordLocation } from "./line-context.js";
 import { logFileRemarks, logFilesOf } from "./log-files.js";
@@ -162,7 +161,6 @@ async function startOf(
 }
 
 export interface Message extends LogMessage, RecordLocation {
-  readonly level: LevelClass;
   /** Set if `template` names an exception. */
   readonly exception: PanelRow["exception"];
   /** The latest matching line. */

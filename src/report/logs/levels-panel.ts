@@ -2,10 +2,10 @@
 
 import type { AnswerRow } from "../answer-rows.js";
 import type { Panel, PanelRow } from "../report-model.js";
-import type { SlotGrid } from "../time-slots.js";
-import { DAY } from "../time-slots.js";
+import { DAY, type SlotGrid } from "../time-slots.js";
 import { wallTimeText } from "../verdict/times.js";
 import { countLevels } from "./level-classes.js";
+import type { LogCells } from "./log-cells.js";
 
 /** Possible row widths in seconds. Each is a multiple of the previous one. */
 const WIDTHS = [60, 300, 900, 3600, DAY / 4, DAY, 7 * DAY, 28 * DAY, 364 * DAY] as const;
@@ -14,11 +14,8 @@ export const MAX_BARS = { text: 40, page: 180 } as const;
 /** The first Monday of 1970. */
 const FIRST_MONDAY = 4 * DAY;
 
-export interface LevelBars {
+export interface LevelBars extends Pick<LogCells, "start" | "width"> {
   readonly labels: readonly string[];
-  /** The start of the first interval, as wall-clock seconds since 1970, and the length of each. */
-  readonly start: number;
-  readonly width: number;
   /** Maps a time in seconds to its interval. */
   readonly placeOf: (seconds: number) => number;
 }

@@ -4,8 +4,7 @@
  */
 
 import type { Trends } from "../plain-panels.js";
-import type { Panel, PanelRow } from "../report-model.js";
-import { byHits } from "../report-model.js";
+import { byHits, type Panel, type PanelRow } from "../report-model.js";
 import type { LevelCounts } from "./level-classes.js";
 import type { LogSummary } from "./log-model.js";
 

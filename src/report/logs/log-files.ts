@@ -1,8 +1,7 @@
 /** Evaluates each file of a report on its own. */
 
 import { groupBy } from "../../base/group-by.js";
-import type { AnswerRow } from "../answer-rows.js";
-import { totalOf } from "../answer-rows.js";
+import { type AnswerRow, totalOf } from "../answer-rows.js";
 import { gridOf } from "../collect-verdict.js";
 import { type FileEvidence, MIN_SHARE } from "../verdict/evidence.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf } from "../verdict/periods.js";

@@ -63,29 +63,22 @@ function figuresOf(sums: CubeSums, slots: readonly Sums[], periods: Periods | un
       ? { compared: [who[metric], whoBefore[metric]] }
       : {}),
   });
-  const errorShare = (errors: number): string => (errors === 0 ? "" : formatShare(errors / total.hits));
+  const errorFigure = (metric: "serverErrors" | "clientErrors", title: string): Figure => ({
+    metric,
+    title,
+    text: formatCount(total[metric]),
+    note: total[metric] === 0 ? "" : formatShare(total[metric] / total.hits),
+    isBad: true,
+    ...compare((sum) => sum[metric]),
+  });
+  const isFailing = total.serverErrors >= total.hits / 100 && total.serverErrors > 0;
   const hasAgents = cube.fields.includes("user_agent");
   return [
     { metric: "hits", title: "Requests", text: formatCount(total.hits), ...compare(({ hits }) => hits) },
     visitorFigure("people", hasAgents ? "People" : "Visitors"),
     ...(hasAgents ? [visitorFigure("bots", "Bots")] : []),
-    {
-      metric: "serverErrors",
-      title: "Server errors",
-      text: formatCount(total.serverErrors),
-      note: errorShare(total.serverErrors),
-      isBad: true,
-      tone: total.serverErrors >= total.hits / 100 && total.serverErrors > 0 ? "bad" : "",
-      ...compare(({ serverErrors }) => serverErrors),
-    },
-    {
-      metric: "clientErrors",
-      title: "Client errors",
-      text: formatCount(total.clientErrors),
-      note: errorShare(total.clientErrors),
-      isBad: true,
-      ...compare(({ clientErrors }) => clientErrors),
-    },
+    { ...errorFigure("serverErrors", "Server errors"), tone: isFailing ? "bad" : "" },
+    errorFigure("clientErrors", "Client errors"),
     ...(sums.cells("total").bytes === undefined
       ? []
       : [

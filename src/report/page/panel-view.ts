@@ -8,7 +8,7 @@ import { dayText } from "../verdict/times.js";
 import { commandOf, linesSql, listingSql } from "./commands.js";
 import { isEmbedded } from "./embedding.js";
 import { type Column, firstTabOf, noteOf, type Panel, type Row, rowsOf } from "./panels.js";
-import type { CubeSums } from "./sums.js";
+import type { CubeSums, Sums } from "./sums.js";
 import type { Sorting, View } from "./view.js";
 
 interface Listed {
@@ -215,8 +215,8 @@ function detailView({ panel, table, columns }: Listed, { name = "", place }: Row
   const slots = sums.bySlot(table, place);
   const highest = Math.max(1, ...slots.map(({ hits }) => hits));
   const width = DETAIL_WIDTH / slots.length;
-  const bars = (values: readonly number[], style: string): Markup => {
-    const path = values.map((value, slot) => {
+  const bars = (style: string, countOf: (sum: Sums) => number): Markup => {
+    const path = slots.map(countOf).map((value, slot) => {
       const height = ((value / highest) * DETAIL_HEIGHT).toFixed(1);
       const bar = (width * 0.8).toFixed(1);
       return value === 0 ? "" : `M${(slot * width).toFixed(1)} ${DETAIL_HEIGHT}h${bar}v-${height}h-${bar}z`;
@@ -228,13 +228,7 @@ function detailView({ panel, table, columns }: Listed, { name = "", place }: Row
   const section = cube.sections.find((one) => one !== "/" && one === name.slice(0, name.lastIndexOf("/") + 1));
   return html`<tr class="det"><td colspan="${columns.length + 1}"><div class="detail"><bdi class="full">${name}</bdi>
 <svg viewBox="0 0 ${DETAIL_WIDTH} ${DETAIL_HEIGHT}" preserveAspectRatio="none" role="img" aria-label="Requests over time">
-${bars(
-  slots.map(({ hits }) => hits),
-  "f-a",
-)}${bars(
-  slots.map((slot) => slot.clientErrors + slot.serverErrors),
-  "f-5",
-)}</svg>
+${bars("f-a", ({ hits }) => hits)}${bars("f-5", (slot) => slot.clientErrors + slot.serverErrors)}</svg>
 <span class="muted">${ends}; errors in red</span>
 <div class="acts">${isEmbedded() && html`<button class="btn primary" data-lines="${sql}">Show its lines</button>`}
 <button class="btn" data-copy="${commandOf(cube, sql)}">Copy the command that lists its lines</button>

@@ -47,19 +47,23 @@ export interface Column {
 const count = (value: number): string => formatCount(Math.round(value));
 const countOrDot = (value: number): string => (value === 0 ? "\u00b7" : count(value));
 
-const HITS: Column = { figure: "hits", title: "Requests", text: count, sql: () => "count(*) AS requests" };
+/** Returns a column whose SQL is the same for every log. */
+const column = (figure: FigureName, title: string, text: Column["text"], sql: string): Column => ({
+  figure,
+  title,
+  text,
+  sql: () => sql,
+});
+
+const HITS = column("hits", "Requests", count, "count(*) AS requests");
+const SENT = column("bytes", "Sent", (value) => formatBytes(Math.round(value)), "sum(bytes) AS sent");
+const ERRORS = column("errors", "Errors", countOrDot, "count_if(status >= 400) AS errors");
 const VISITORS: Column = {
   figure: "visitors",
   title: "Visitors",
   text: (value, { isCounted }, sums) =>
     (isCounted ? sums.cube.areVisitorsEstimated : sums.areVisitorsEstimated) ? estimateText(value, sums) : count(value),
   sql: ({ cube }) => visitorsSql(cube),
-};
-const SENT: Column = {
-  figure: "bytes",
-  title: "Sent",
-  text: (value) => formatBytes(Math.round(value)),
-  sql: () => "sum(bytes) AS sent",
 };
 const CHANGE: Column = {
   figure: "change",
@@ -134,20 +138,6 @@ function listing(id: string, title: string, table: TableName, label: string, res
   };
 }
 
-const ERRORS: Column = {
-  figure: "errors",
-  title: "Errors",
-  text: countOrDot,
-  sql: () => "count_if(status >= 400) AS errors",
-};
-
-const SECONDS = (figure: FigureName, title: string, sql: string): Column => ({
-  figure,
-  title,
-  text: formatSeconds,
-  sql: () => sql,
-});
-
 export const PANELS: readonly Panel[] = [
   listing("pages", "Pages", "page", "path", {
     tabs: [
@@ -166,26 +156,9 @@ export const PANELS: readonly Panel[] = [
     ],
     rows: 10,
     columns: [
-      {
-        figure: "clientErrors",
-        title: "4xx",
-        text: countOrDot,
-        tone: "warn",
-        sql: () => "count_if(status BETWEEN 400 AND 499) AS refused",
-      },
-      {
-        figure: "serverErrors",
-        title: "5xx",
-        text: countOrDot,
-        tone: "bad",
-        sql: () => "count_if(status >= 500) AS failed",
-      },
-      {
-        figure: "errorShare",
-        title: "Rate",
-        text: formatShare,
-        sql: () => "count_if(status >= 400) / count(*) AS rate",
-      },
+      { ...column("clientErrors", "4xx", countOrDot, "count_if(status BETWEEN 400 AND 499) AS refused"), tone: "warn" },
+      { ...column("serverErrors", "5xx", countOrDot, "count_if(status >= 500) AS failed"), tone: "bad" },
+      column("errorShare", "Rate", formatShare, "count_if(status >= 400) / count(*) AS rate"),
     ],
     sortBy: "errors",
     keeps: ({ name, figures }) => name !== undefined && figures.errors > 0,
@@ -198,9 +171,9 @@ export const PANELS: readonly Panel[] = [
     rows: 10,
     columns: [
       HITS,
-      SECONDS("average", "Average", "avg(request_time) AS average"),
-      SECONDS("p95", "p95", "p95(request_time) AS p95"),
-      SECONDS("longest", "Longest", "max(request_time) AS longest"),
+      column("average", "Average", formatSeconds, "avg(request_time) AS average"),
+      column("p95", "p95", formatSeconds, "p95(request_time) AS p95"),
+      column("longest", "Longest", formatSeconds, "max(request_time) AS longest"),
     ],
     sortBy: "p95",
     keeps: ({ name, figures }) => name !== undefined && figures.hits >= MIN_TIMED,

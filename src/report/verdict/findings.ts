@@ -2,8 +2,7 @@
 
 import { fraction, sum } from "../../analysis/series/statistics.js";
 import { formatCount, formatSeconds, formatShare } from "../figures.js";
-import type { SlotGrid } from "../time-slots.js";
-import { HOUR } from "../time-slots.js";
+import { HOUR, type SlotGrid } from "../time-slots.js";
 import type { SlotRange } from "./periods.js";
 import { clockText, dayText } from "./times.js";
 
@@ -32,10 +31,8 @@ export interface Totals {
 }
 
 /** An endpoint with server errors. */
-export interface FailingRoute {
+export interface FailingRoute extends Pick<Totals, "hits" | "serverErrors"> {
   readonly name: string;
-  readonly hits: number;
-  readonly serverErrors: number;
   /** The server errors by slot. */
   readonly errors: ReadonlyMap<number, number>;
 }
