@@ -4,6 +4,7 @@ import { fileCondition, sqlString, sqlTime } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import type { LogSpan } from "../series/buckets.js";
 import { sum } from "../series/statistics.js";
 import type { Repetition } from "./repeated-requests.js";
 import { type AccessLog, accessLogOf, logKey, type SampledLog } from "./sampled-requests.js";
@@ -36,11 +37,9 @@ const MAX_EDGE_FRACTION = 0.01;
 const MAX_DIRECT_KINDS = 20;
 const MAX_UNMATCHED_KINDS = 10_000;
 
-interface Side {
+interface Side extends LogSpan {
   readonly condition: string;
   readonly requests: number;
-  readonly firstMs: number;
-  readonly lastMs: number;
   /** The number of values in each of {@link OPTIONAL_COLUMNS}. */
   readonly values: readonly number[];
 }

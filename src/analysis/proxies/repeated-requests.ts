@@ -6,6 +6,7 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
 import { isLoopback } from "../../base/host-port.js";
+import type { LogSpan } from "../series/buckets.js";
 import { rewriteFinder, withRewrite } from "./rewritten-urls.js";
 import type { SampledLog, SampledRequest } from "./sampled-requests.js";
 
@@ -28,11 +29,9 @@ const MIN_SHARED_FRACTION = 0.5;
 
 const PRIVATE = /^(?:::ffff:)?(?:10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.)|^f[cd][\da-f]{2}:/i;
 
-interface IndexedLog {
+interface IndexedLog extends LogSpan {
   readonly log: SampledLog;
   readonly byUrl: ReadonlyMap<string, readonly SampledRequest[]>;
-  readonly firstMs: number;
-  readonly lastMs: number;
   /** Where most requests come from: 0 for the machine itself, 1 for a private network, 2 for the internet. */
   readonly reach: number;
   readonly peers: number;

@@ -15,14 +15,11 @@ import type { AlertRule, Bounds } from "../../job/alert-rule.js";
 
 /** Finds the mistakes that do not depend on the columns of the logs. */
 export function checkRuleSql(sql: string): void {
-  const [lookup] = parseStatement(sql).lookups;
+  const { query, lookups } = parseStatement(sql);
+  const [lookup] = lookups;
   if (lookup !== undefined) {
-    throw new QueryError(
-      "not-supported",
-      sql,
-      positionOfSource(parseStatement(sql).query, lookup),
-      "a rule cannot join a file; use IN or CASE instead",
-    );
+    const problem = "a rule cannot join a file; use IN or CASE instead";
+    throw new QueryError("not-supported", sql, positionOfSource(query, lookup), problem);
   }
   // Throws if the query reads both `logs` and a named source.
   sourcesOfQuery(sql);

@@ -2,8 +2,7 @@
 
 import { groupBy } from "../../base/group-by.js";
 import { fileKeyOf, type LogRecord, POSITION_COLUMNS } from "../../engine/front/search.js";
-import type { SearchedLogs } from "./matches.js";
-import { type Match, matchOf } from "./matches.js";
+import { type Match, matchOf, type SearchedLogs } from "./matches.js";
 import { type FileRange, streamRanges } from "./read-ranges.js";
 import { isWorthScanning, nearCondition } from "./scan-near.js";
 

@@ -6,8 +6,7 @@ import { groupBy, groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { fileKeyOf, type LogRecord, type RecordPosition, recordOf } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
-import type { SearchedLogs } from "./matches.js";
-import { allOf } from "./matches.js";
+import { allOf, type SearchedLogs } from "./matches.js";
 
 /** Selects the records that start at an offset from `start` up to, but not including, `end`. */
 export interface FileRange extends Pick<RecordPosition, "node" | "file"> {
