@@ -130,8 +130,16 @@ export function sourcesCommand(): Command {
       const { files, unreachable, omitted, notes } = await withNode(flags.node, (client) => client.sources());
       const listed = files.map(
         ({ name, path, bytes, holders, format, shared, tailBytes, kept, keeping, firstMs, lastMs }): ListedFile => ({
-          ...{ name, path, bytes: Number(bytes), holders: holders.toSorted(), format, shared },
-          ...{ tailBytes: Number(tailBytes), kept, firstTime: listedTime(firstMs), lastTime: listedTime(lastMs) },
+          name,
+          path,
+          bytes: Number(bytes),
+          holders: holders.toSorted(),
+          format,
+          shared,
+          tailBytes: Number(tailBytes),
+          kept,
+          firstTime: listedTime(firstMs),
+          lastTime: listedTime(lastMs),
           ...(keeping && { keeping }),
         }),
       );
