@@ -46,12 +46,8 @@ export const writtenRows = (shared: BigInt64Array): number => Number(Atomics.loa
  * pipe.
  */
 class OutputError extends Error {
+  override readonly name = "OutputError";
   readonly code = "output-failed";
-
-  constructor(errorName: string) {
-    super(errorName);
-    this.name = "OutputError";
-  }
 }
 
 /** Writes one thread's rows. */

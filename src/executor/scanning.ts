@@ -45,7 +45,7 @@ const textOf = (map: MapPlan): string => JSON.stringify(map, (_, value) => value
 
 /** Holds a thread's accumulator. Its table is in kernel memory, and is reused across tasks with the same plan. */
 export class ThreadAccumulator {
-  readonly #kernels: Kernels;
+  readonly kernels: Kernels;
   #budget: MemoryBudget | undefined;
   #current: Accumulator | undefined;
   /** The current accumulator's plan, as JSON. Multi-query plans are long and are sent with every task. */
@@ -53,17 +53,13 @@ export class ThreadAccumulator {
 
   /** Without a budget, all groups stay in memory. */
   constructor(kernels: Kernels, budget?: MemoryBudget) {
-    this.#kernels = kernels;
+    this.kernels = kernels;
     this.#budget = budget;
-  }
-
-  get kernels(): Kernels {
-    return this.#kernels;
   }
 
   /** The size of the kernels' memory, which never shrinks. */
   get memoryBytes(): number {
-    return this.#kernels.memory.bytes.length;
+    return this.kernels.memory.bytes.length;
   }
 
   /** Sets the budget for subsequent calls to `begin`. */
@@ -91,7 +87,7 @@ export class ThreadAccumulator {
       return this.#current;
     }
     this.#budget?.space.clear();
-    this.#current = new VertexAccumulator(this.#kernels, map, undefined, this.#budget);
+    this.#current = new VertexAccumulator(this.kernels, map, undefined, this.#budget);
     this.#plan = plan;
     return this.#current;
   }

@@ -27,8 +27,6 @@ export interface PatternRequest {
   readonly where?: string | undefined;
   /** Gives the same exception with the same message one entry, instead of one for each template of its records. */
   readonly mergesExceptions?: boolean | undefined;
-  /** The length of `counts`. The default is 12. */
-  readonly buckets?: number | undefined;
 }
 
 export interface Timeline {
@@ -52,7 +50,7 @@ export interface PatternResult {
 
 /** How long before `sinceMs` a pattern must have been absent to be new. */
 const LOOK_BACK_MS = DAY_MS;
-const DEFAULT_BUCKETS = 12;
+const BUCKETS = 12;
 const MAX_RAW_LENGTH = 1000;
 const SEVERITIES: readonly (string | null)[] = ["fatal", "error", "warn"];
 
@@ -92,13 +90,10 @@ export async function findPatterns(run: RunQuery, request: PatternRequest): Prom
   return { patterns, lines: sum(patterns.map(({ lines }) => lines)), hasBaseline, timeline, includesUnparsed };
 }
 
-function timelineOf(
-  { span }: LogHistory,
-  { sinceMs, untilMs, buckets = DEFAULT_BUCKETS }: PatternRequest,
-): Timeline | undefined {
+function timelineOf({ span }: LogHistory, { sinceMs, untilMs }: PatternRequest): Timeline | undefined {
   const startMs = Math.trunc(sinceMs ?? span?.firstMs ?? 0);
   if (span === undefined || span.lastMs < startMs) return undefined;
-  return { startMs, bucketMs: Math.ceil(((untilMs ?? span.lastMs + 1) - startMs) / buckets), buckets };
+  return { startMs, bucketMs: Math.ceil(((untilMs ?? span.lastMs + 1) - startMs) / BUCKETS), buckets: BUCKETS };
 }
 
 /** Returns SQL for the number of records in the period, and for their histogram. */

@@ -15,8 +15,6 @@ export interface WhyRequest {
   readonly condition?: string | undefined;
   /** The search text that `condition` was compiled from. The summary quotes it if nothing matches. */
   readonly searchText?: string | undefined;
-  /** What the summary calls the matches, in the plural. The default is `errors` or `matches`. */
-  readonly noun?: string | undefined;
   /** Selects the requests above the duration at which the rise is clearest. A string names the duration field. */
   readonly slow?: boolean | string | undefined;
   /** Limits the records that are read, including the baseline. */

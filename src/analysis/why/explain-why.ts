@@ -188,7 +188,7 @@ async function askAboutMatches(
   const questionOf = async (rows: Timeline, own: string, name: string, search: string | null): Promise<Question> => {
     const chosen = { ...measures, condition: own, countsWords: false };
     const failures = await countFailures(run, { measures: chosen, timeline: rows }, healthy);
-    const noun = request.noun ?? (healthy === undefined ? name : `${name} beyond the baseline`);
+    const noun = healthy === undefined ? name : `${name} beyond the baseline`;
     const subject = { condition: failures.measures.condition, noun, matches: failures.timeline.matches };
     return { ...failures, noun, search, timing, subject };
   };
@@ -234,7 +234,7 @@ async function askAboutSlowness(
       "no record has a duration; name its field with --duration, define the field with --format, or search for a threshold such as took:>1s",
     );
   }
-  const noun = request.noun ?? slowNoun(timing, slowest.thresholdMs);
+  const noun = slowNoun(timing, slowest.thresholdMs);
   const subject = { condition: slowCondition(measures, slowest.thresholdMs), noun, matches: slowest.matches };
   return { measures, timeline, timing, noun, search: null, subject };
 }

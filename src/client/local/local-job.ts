@@ -54,12 +54,8 @@ export interface LocalJobResult extends Pick<QueryResult, "table" | "also" | "st
 
 /** A valid query over readable input produced no result. */
 class FailedJobError extends Error {
+  override readonly name = "FailedJobError";
   readonly code = "job-failed";
-
-  constructor(message: string) {
-    super(message);
-    this.name = "FailedJobError";
-  }
 }
 
 /** The rows of the result are valid until `pool` is closed. */

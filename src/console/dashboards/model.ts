@@ -6,7 +6,7 @@
  * | `dashboards` | none | {@link SavedList} |
  * | `dashboards/save`, `views/save` | {@link SaveRequest} | {@link SaveResponse} |
  * | `dashboards/edit` | {@link EditRequest} | {@link EditResponse} |
- * | `dashboards/delete`, `views/delete` | {@link DeleteRequest} | `{ notes }` |
+ * | `dashboards/delete`, `views/delete` | `{ name, version }` | `{ notes }` |
  * | `dashboards/automatic` | `{ source }` | {@link AutomaticDashboard} |
  * | `dashboards/panels` | {@link PanelsRequest} | one {@link PanelsEvent} per line |
  *
@@ -76,12 +76,6 @@ export type EditResponse =
   /** `item` is null if the user has accepted a deletion. */
   | { readonly kind: "saved"; readonly item: SavedItem<"dashboard"> | null; readonly notes: readonly string[] }
   | EditConflict;
-
-/** @public */
-export interface DeleteRequest {
-  readonly name: string;
-  readonly version: string;
-}
 
 export interface AutomaticDashboard {
   readonly definition: Dashboard;

@@ -26,9 +26,8 @@ export class MissingKeyError extends Error {}
 
 export const PART_BYTES = 256 * 1024;
 
-/** The bytes of an open file between two offsets, or to its end. */
-export const partsOf = (descriptor: number, window: Partial<ByteWindow> = {}): Parts =>
-  partsFrom(contentReader(descriptor, window.key), window);
+/** The bytes of an open file. */
+export const partsOf = (descriptor: number): Parts => partsFrom(contentReader(descriptor, undefined));
 
 /** The bytes between two offsets, or to the end, wherever they are stored. With `reused`, each part overwrites the last. */
 export async function* partsFrom(

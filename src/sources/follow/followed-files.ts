@@ -19,10 +19,8 @@ export class FollowedFiles implements Iterable<FollowedFile> {
   readonly #open = new Set<FollowedFile>();
   #removed: number[] = [];
   #lastId = 0;
-  readonly #maxOpenFiles: number;
 
-  constructor(positions: readonly FilePosition[], maxOpenFiles = MAX_OPEN_FILES) {
-    this.#maxOpenFiles = maxOpenFiles;
+  constructor(positions: readonly FilePosition[]) {
     for (const position of positions) {
       this.#files.set(new FollowedFile(position), position);
       this.#lastId = Math.max(this.#lastId, position.id);
@@ -54,7 +52,7 @@ export class FollowedFiles implements Iterable<FollowedFile> {
   keepOpen(file: FollowedFile): void {
     this.#open.delete(file);
     if (file.position.isIgnored) file.close();
-    else keepOpen(this.#open, file, this.#maxOpenFiles);
+    else keepOpen(this.#open, file, MAX_OPEN_FILES);
   }
 
   takeChanges(): PositionChanges {

@@ -27,7 +27,6 @@ export interface FollowerStart {
   readonly ageMs?: number | undefined;
   /** Where the unread part of a compressed file is stored while it is read. */
   readonly temporaryDirectory: string;
-  readonly maxOpenFiles?: number;
 }
 
 /** After a longer pause between polls, a file may have come and gone unseen. */
@@ -44,10 +43,10 @@ export class Follower {
   #polledAtMs = Number.NEGATIVE_INFINITY;
   readonly #problems = new LastingProblems();
 
-  constructor(place: LogPlace, { positions, ageMs, temporaryDirectory, maxOpenFiles }: FollowerStart) {
+  constructor(place: LogPlace, { positions, ageMs, temporaryDirectory }: FollowerStart) {
     const startedAtMs = Date.now() - (ageMs ?? 0);
     this.#place = place;
-    this.#files = new FollowedFiles(positions ?? [], maxOpenFiles);
+    this.#files = new FollowedFiles(positions ?? []);
     this.#isFirstPoll = positions === undefined;
     this.#newFiles = new NewFiles({
       place,

@@ -70,7 +70,6 @@ test.each([10, 255, 256, 65_791, 65_792, 4 << 20])(
 test.each([true, false])("A withdrawn call closes the link only if it stays unanswered: %s", async (isAnswered) => {
   vi.useFakeTimers();
   const link = new Link(
-    NODE,
     Object.assign(
       new EventEmitter().on("error", () => undefined),
       { write: () => true },

@@ -102,9 +102,9 @@ export function zoom(interval: Interval, changes: Changes = {}): void {
   go({ ...NO_SELECTION, ...rangeParams(interval), out, live: undefined, ...changes });
 }
 
-export function unzoom(changes: Changes = {}): void {
+export function unzoom(): void {
   const [since, until] = view.value.unzoomed?.split("/") ?? [];
-  go({ since, until, out: undefined, ...changes });
+  go({ since, until, out: undefined });
 }
 
 export const openTab = (tab: Tab): void =>

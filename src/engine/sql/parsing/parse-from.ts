@@ -147,8 +147,8 @@ const ROW_FUNCTIONS = ["unnest", "generate_series", "range"] as const;
 /** DuckDB's functions for reading files. The format is detected whichever is used. */
 const READERS = /^read_(?:(?:json|ndjson|csv)(?:_auto)?|parquet)$/i;
 
-function functionAhead(cursor: TokenCursor, ahead = 0): SyntaxFunction["name"] | undefined {
-  const at = ahead + Number(cursor.isKeyword("lateral", ahead));
+function functionAhead(cursor: TokenCursor): SyntaxFunction["name"] | undefined {
+  const at = Number(cursor.isKeyword("lateral"));
   return ROW_FUNCTIONS.find((name) => cursor.isKeyword(name, at) && cursor.isSymbol("(", at + 1));
 }
 

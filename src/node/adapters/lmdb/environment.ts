@@ -45,14 +45,12 @@ export type Damaged = Readonly<Record<"movedTo" | "reason", string>>;
 /** The file belongs to another program, so it is left untouched. */
 export class ForeignStoreError extends Error {
   readonly code = "store-foreign";
-  readonly path: string;
 
   constructor(path: string, content: string) {
     super(
       `${path} is an LMDB file but not a logmr store (it contains ${content}); move it, or choose another --data-dir`,
     );
     this.name = "ForeignStoreError";
-    this.path = path;
   }
 }
 

@@ -55,7 +55,7 @@ export function linkService(gateway: Gateway, segments: SegmentService, gate: Ga
 }
 
 async function attach(gateway: Gateway, call: AttachStream, node: RestrictedIdentity): Promise<void> {
-  const link = new Link(node, call);
+  const link = new Link(call);
   link.lifetime.own(() => gateway.take({ kind: "closed", link }));
   try {
     // A link-local address ends in the name of an interface.

@@ -7,7 +7,6 @@ import { Lifetime } from "../../../../base/lifetime.js";
 import { take } from "../../../../base/take.js";
 import { Allowance } from "../../../../cluster/links/allowance.js";
 import { type GatewayMessage, LAST_CHANCE_MS, SILENCE_MS } from "../../../../cluster/links/link-messages.js";
-import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
 import type { AttachRequest, AttachResponse, LinkFrame, ReplyRequest } from "../../../../generated/logmr/v1/link.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import { monotonicMs, processClock } from "../../../../runtime/clock.js";
@@ -37,7 +36,6 @@ export interface ReplyStream {
 }
 
 export class Link implements GatewayLink {
-  readonly node: RestrictedIdentity;
   /** It ends when the link closes. */
   readonly lifetime = new Lifetime();
   readonly #stream: AttachStream;
@@ -49,8 +47,7 @@ export class Link implements GatewayLink {
   #lastNumber = 0;
   #unsentBytes = 0;
 
-  constructor(node: RestrictedIdentity, stream: AttachStream) {
-    this.node = node;
+  constructor(stream: AttachStream) {
     this.#stream = stream;
     stream.on("cancelled", this.lifetime.end);
     this.lifetime.own(() => {
