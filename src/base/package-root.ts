@@ -3,13 +3,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { lazy } from "./lazy.js";
 
 interface Package {
   readonly root: string;
   readonly version: string;
 }
-
-let cached: Package | undefined;
 
 /** Searches upward for logmr's package.json, skipping those in `dist` that only set the module type. */
 function findPackage(): Package {
@@ -26,10 +25,7 @@ function findPackage(): Package {
   }
 }
 
-function ownPackage(): Package {
-  cached ??= findPackage();
-  return cached;
-}
+const ownPackage = lazy(findPackage);
 
 /** Returns the absolute path of the directory that contains logmr's package.json. */
 export const packageRoot = (): string => ownPackage().root;

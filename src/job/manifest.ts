@@ -240,9 +240,7 @@ const digests = new WeakMap<Manifest, Digest>();
  * manifest.
  */
 export function manifestDigest(manifest: Manifest, known?: Digest): Digest {
-  const digest = digests.get(manifest) ?? known ?? digestOf(canonicalJson(manifest));
-  digests.set(manifest, digest);
-  return digest;
+  return getOrCreate(digests, manifest, () => known ?? digestOf(canonicalJson(manifest)));
 }
 
 /** Returns the files that any scan of the job may read. */

@@ -5,6 +5,7 @@
 
 import { fstatSync, statSync } from "node:fs";
 import { devNull } from "node:os";
+import { lazy } from "../../base/lazy.js";
 import { EXIT } from "../../client/exit-codes.js";
 import { writeFully } from "../../runtime/write-fully.js";
 
@@ -71,18 +72,9 @@ function isTerminal(descriptor: number): boolean {
   }
 }
 
-let output: OutputStream | undefined;
-let errorOutput: OutputStream | undefined;
-
-export function standardOutput(): OutputStream {
-  output ??= open(1, endWithError);
-  return output;
-}
+export const standardOutput = lazy((): OutputStream => open(1, endWithError));
 
 /** Standard output for binary data. */
 export const binaryOutput = (): DescriptorOutput => new DescriptorOutput(1, endWithError);
 
-export function standardError(): OutputStream {
-  errorOutput ??= open(2, ignoreError);
-  return errorOutput;
-}
+export const standardError = lazy((): OutputStream => open(2, ignoreError));

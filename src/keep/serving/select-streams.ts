@@ -102,9 +102,7 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
       pack,
       () => new Cache({ ...CACHES.packMatches, bytesOf: (_, filter) => filter.length }),
     );
-    const isMatch = known.get(key) ?? pack.read().some(({ stream }) => mayMatch(stream));
-    known.set(key, isMatch);
-    return isMatch;
+    return getOrCreate(known, key, () => pack.read().some(({ stream }) => mayMatch(stream)));
   };
 }
 

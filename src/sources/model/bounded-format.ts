@@ -1,5 +1,6 @@
 /** Fits a format string to the limits of a restricted node. */
 
+import { partitionPoint } from "../../base/binary-search.js";
 import { orElse } from "../../base/or-else.js";
 import { formatByName, keyedSpecOf, withRecordSpec } from "../../engine/front/formats.js";
 import { DESCRIPTION_LIMITS, isTextWithin } from "../../job/description-limits.js";
@@ -25,12 +26,7 @@ export function withFewerKeys(format: string, maxLength: number): string | undef
     const kept = new Set(shortestFirst.slice(0, count).map(({ column }) => column));
     return withRecordSpec(format, { ...spec, columns: spec.columns.filter((column) => kept.has(column)) });
   };
-  let [fitting, excessive] = [0, shortestFirst.length];
-  while (excessive - fitting > 1) {
-    const count = (fitting + excessive) >> 1;
-    if (isFormatWithin(withFirst(count), maxLength)) fitting = count;
-    else excessive = count;
-  }
+  const fitting = partitionPoint(shortestFirst.length - 1, (index) => isFormatWithin(withFirst(index + 1), maxLength));
   const narrowed = withFirst(fitting);
   return isFormatWithin(narrowed, maxLength) ? narrowed : undefined;
 }

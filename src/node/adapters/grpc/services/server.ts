@@ -1,5 +1,6 @@
 /** The node's gRPC server: the logmr services, the standard health service, and reflection. */
 
+import { promisify } from "node:util";
 import { logVerbosity, type Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { formatHostPort, parseHostPort } from "../../../../base/host-port.js";
@@ -136,10 +137,5 @@ export function stopServer(server: Server, graceMs: number): Promise<void> {
 
 /** Returns the bound port, or 0 for a Unix socket. */
 export function bind(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.bindAsync(address, credentials, (error, port) => {
-      if (error === null) resolve(port);
-      else reject(error);
-    });
-  });
+  return promisify(server.bindAsync.bind(server))(address, credentials);
 }
