@@ -80,11 +80,7 @@ export interface ScanRange extends ScannedFile {
 }
 
 /** Zone map statistics for part of a scanned range. */
-export interface ZoneStats extends RangeStats {
-  readonly fileIndex: number;
-  readonly start: number;
-  readonly end: number;
-}
+export interface ZoneStats extends RangeStats, Pick<ScanRange, "fileIndex" | "start" | "end"> {}
 
 /** Counters of input that zone maps excluded, which is counted without being read. */
 export interface PrunedCounters {

@@ -11,26 +11,21 @@ import type { Observation } from "../../job/alert-status.js";
 import type { ArrivalRequest } from "../../job/arrivals.js";
 import { type Note, type NoteCode, noteFileList, noteTexts } from "../../job/note.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
-import type { Seek } from "../../job/request.js";
+import type { JobRequest, Seek } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
 import { FAILURE_SEARCH } from "../error-conditions.js";
 import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
 import { absenceReason, shortfallOf } from "../shortfall.js";
 
-export interface RuleRequest extends AnalysisRequest {
+export interface RuleRequest extends AnalysisRequest, Pick<JobRequest, "dropsHolders" | "timeZone" | "returnsUtc"> {
   /** What `FROM logs` reads. Empty if the SQL names its sources. */
   readonly inputs: readonly string[];
   /** See `AlertRule.format`. */
   readonly format?: string;
   /** Set only for the evidence in a notification. An evaluation must see every record. */
   readonly seek?: Seek;
-  /** See `JobRequest.dropsHolders`. */
-  readonly dropsHolders?: true;
   /** See `JobRequest.arrivals`. A backtest has none. */
   readonly arrivals?: Omit<ArrivalRequest, "tickMs">;
-  /** See `JobRequest.timeZone` and `returnsUtc`. */
-  readonly timeZone?: string;
-  readonly returnsUtc?: true;
 }
 
 /** A rule to evaluate. `appliedMs` is the Unix time from which it counts undated records, and is absent in a backtest. */

@@ -12,7 +12,7 @@ import { machineZone } from "../../runtime/machine-zone.js";
 import { parseMemorySize } from "../../runtime/memory-size.js";
 import { checkOutputFile, isParquetName } from "../output/output-file.js";
 import { OUTPUT_FORMATS, type OutputFormat } from "../output/print-table.js";
-import { printNotes } from "../output/result-notes.js";
+import { type NoteFlags, printNotes } from "../output/result-notes.js";
 import { stderrObserver } from "../output/stderr-observer.js";
 import type { ListingFormat } from "./listing.js";
 import { noteLocalFlags } from "./local-flags.js";
@@ -21,7 +21,7 @@ import { noSeekOption, seekOption } from "./seek-options.js";
 import { zoneOfEnvironment } from "./user-zone.js";
 import { oneOf, outputOf, parseDuration, wholeNumber } from "./value-parsers.js";
 
-export interface QueryFlags extends TimeFlags {
+export interface QueryFlags extends TimeFlags, NoteFlags {
   readonly format?: string;
   readonly countries?: string;
   readonly accessLogs?: boolean;
@@ -32,9 +32,6 @@ export interface QueryFlags extends TimeFlags {
   readonly o?: string;
   readonly maxResult?: number;
   readonly explain?: boolean;
-  readonly quiet?: boolean;
-  readonly verbose?: boolean;
-  readonly strict?: boolean;
   readonly threads?: number;
   readonly memory?: number;
   readonly node?: string;

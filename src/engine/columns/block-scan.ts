@@ -41,7 +41,7 @@ export interface ScanTally {
   readonly failures: ScanFailures;
 }
 
-interface BlockScanContext {
+export interface BlockScanContext {
   readonly batch: Batch;
   readonly program: BatchProgram;
   readonly plan: PlanColumns;

@@ -9,21 +9,15 @@ import { isRequired } from "../formats/model/field-dependencies.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { BatchProgram } from "../pipeline/batch-program.js";
 import { POSITION_FILE_BYTES } from "../plan.js";
-import type { ScanTally } from "./block-scan.js";
+import type { BlockScanContext } from "./block-scan.js";
 import { bindCells, type CellBinding, timeUnitsOf } from "./cell-bindings.js";
 import type { CellBatch, Cells, ColumnarFile, FilePart } from "./columnar-file.js";
 import { isExcluded, timesOf } from "./excluded-groups.js";
 
-interface ColumnarScanContext {
-  readonly batch: Batch;
-  readonly program: BatchProgram;
-  readonly filePosition: bigint;
-  readonly tally: ScanTally;
+interface ColumnarScanContext extends Omit<BlockScanContext, "plan" | "cache" | "scanText"> {
   /** Scans lines that start at `offset` in the file's text, and adds them to the tally. */
   scanLines(text: Uint8Array, offset: number): void;
-  keepBounded(): void;
   isEnough(): boolean;
-  onProgress(doneBytes: number): void;
 }
 
 /** Whether each row of a columnar file is a record that parses, whatever the other rows are. */

@@ -12,11 +12,7 @@ const UNREACHABLE_COLUMNS =
   "the detected format contains a masked value, so the columns to mask cannot be located; set the format with --format";
 const NO_BYTES = new Uint8Array(0);
 
-interface Sample {
-  readonly bytes: Uint8Array;
-  readonly middle?: Uint8Array;
-  readonly end?: Uint8Array;
-}
+type Sample = Pick<FormatSample, "bytes" | "middle" | "end">;
 
 /** Returns the mask for the samples of a request with this value of `--format`. It needs no key. */
 export function sampleMaskOf(format: string | undefined): ScanMask | undefined {

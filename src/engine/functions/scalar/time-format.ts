@@ -1,6 +1,14 @@
 /** `strftime`, which formats timestamps with C's format specifiers. */
 
-import { dateOfDays, dayOfMicros, daysOfDate, floorTo, isoWeekOf, MICROS_PER_DAY } from "../../time/calendar.js";
+import {
+  type CivilDate,
+  dateOfDays,
+  dayOfMicros,
+  daysOfDate,
+  floorTo,
+  isoWeekOf,
+  MICROS_PER_DAY,
+} from "../../time/calendar.js";
 
 const MONTHS = "January February March April May June July August September October November December".split(" ");
 const DAYS = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
@@ -16,10 +24,7 @@ const halfDayHour = ({ hour }: TimeFields): number => hour % 12 || 12;
 const weekFrom = (firstDay: number, { yearDay, weekday }: TimeFields): number =>
   Math.floor((yearDay + DAYS_PER_WEEK - 1 - ((weekday - firstDay + DAYS_PER_WEEK) % DAYS_PER_WEEK)) / DAYS_PER_WEEK);
 
-interface TimeFields {
-  readonly year: number;
-  readonly month: number;
-  readonly day: number;
+interface TimeFields extends CivilDate {
   readonly weekday: number;
   readonly yearDay: number;
   readonly hour: number;
