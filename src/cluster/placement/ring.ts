@@ -23,14 +23,6 @@ export const weightOf = (member: Pick<Member, "threads">): number =>
 /** Tests whether a member can be given work. A suspect may be healthy, so it stays on the ring but is tried last. */
 export const isPlaced = (member: Member): boolean => member.state === "alive" || member.state === "suspect";
 
-export interface Ring {
-  /** Returns every member once, clockwise from `hash`. */
-  orderFrom(hash: number): readonly NodeId[];
-  /** Returns the first match in {@link orderFrom} order. This usually visits only a few points. */
-  firstFrom(hash: number, isWanted: (member: NodeId) => boolean): NodeId | undefined;
-  readonly members: readonly NodeId[];
-}
-
 /** Size limit of the cache of virtual nodes. */
 const MAX_CACHED_MEMBERS = 2000;
 const hashes = new Map<string, Float64Array>();
@@ -51,7 +43,7 @@ export function buildRing(members: readonly Pick<Member, "id" | "threads">[]): R
   // A lone member, as in every local query, owns the whole ring with one point.
   const positionsOf = sorted.length === 1 ? (): Float64Array => Float64Array.of(0) : hashesOf;
   const points = mergeAll(sorted.map((member, index) => pointsOf(positionsOf(member), index)));
-  return new Points(
+  return new Ring(
     points,
     sorted.map(({ id }) => id),
   );
@@ -92,7 +84,7 @@ function mergePoints(left: RingPoints, right: RingPoints): RingPoints {
 }
 
 /** A ring stored in parallel typed arrays, because placing each span can visit hundreds of points. */
-class Points implements Ring {
+export class Ring {
   readonly members: readonly NodeId[];
   readonly #hashes: Float64Array;
   /** The member index of each point. */
@@ -104,6 +96,7 @@ class Points implements Ring {
     this.members = members;
   }
 
+  /** Returns every member once, clockwise from `hash`. */
   orderFrom(hash: number): readonly NodeId[] {
     const order: NodeId[] = [];
     this.firstFrom(hash, (member) => {
@@ -113,6 +106,7 @@ class Points implements Ring {
     return order;
   }
 
+  /** Returns the first match in {@link orderFrom} order. This usually visits only a few points. */
   firstFrom(hash: number, isWanted: (member: NodeId) => boolean): NodeId | undefined {
     const owners = this.#owners;
     const seen = new Uint8Array(this.members.length);

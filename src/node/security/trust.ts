@@ -23,32 +23,6 @@ import { RevocationList } from "./revocation-list.js";
 
 const REVOCATIONS_FILE = "ended.json";
 
-/** Only a secured node has a `Trust`. */
-export interface Trust {
-  readonly id: NodeId;
-  readonly cluster: string;
-  /** The current cluster file. `onRenewed` reports changes. */
-  readonly file: ClusterFile;
-  /** The {@link issuerHash} of the current issuer. */
-  readonly issuerHash: string;
-  readonly credential: Credential;
-  /** Proves membership on libp2p connections. */
-  readonly pass: string;
-  readonly tokens: TokenRegistry;
-  readonly firstSeen: FirstSeen;
-  /** The users that this node has created a token for or authenticated. Used to detect mistyped names. */
-  readonly users: FirstSeen;
-  /** Switches to a newer cluster file. Throws if the file is not newer or belongs to another cluster. */
-  renew(file: ClusterFile): Promise<void>;
-  /**
-   * Calls `listener` with the previous file when the issuer changes. Connections that use the old issuer must close.
-   */
-  onRenewed(listener: (before: ClusterFile) => void): void;
-  readonly revocationList: RevocationList;
-  /** The file with the settings of single sign-on. */
-  readonly ssoPath: string;
-}
-
 /** Stores `cluster.json` in a data directory, which secures the node from its next start. */
 export function saveClusterFile(dataDir: string, file: ClusterFile): void {
   const directory = trustDirectory(dataDir);
@@ -70,7 +44,7 @@ export function removeUnfinishedSecrets(dataDir: string): void {
 export async function openTrust(dataDir: string, id: NodeId): Promise<Trust | undefined> {
   if (!hasClusterFile(dataDir)) return undefined;
   const file = readClusterFile(join(trustDirectory(dataDir), CLUSTER_FILE));
-  return new NodeTrust(dataDir, id, file, await issueOwnCredential(file, id));
+  return new Trust(dataDir, id, file, await issueOwnCredential(file, id));
 }
 
 /** Throws an error that names the file if it is unusable. */
@@ -82,13 +56,15 @@ export function readClusterFile(path: string): ClusterFile {
   }
 }
 
-class NodeTrust implements Trust {
+/** Only a secured node has a `Trust`. */
+export class Trust {
   readonly #dataDir: string;
   readonly id: NodeId;
   readonly #listeners: ((before: ClusterFile) => void)[] = [];
   readonly revocationList: RevocationList;
   readonly tokens: TokenRegistry;
   readonly firstSeen: FirstSeen;
+  /** The users that this node has created a token for or authenticated. Used to detect mistyped names. */
   readonly users: FirstSeen;
   #file: ClusterFile;
   #issuerHash: string;
@@ -110,10 +86,12 @@ class NodeTrust implements Trust {
     this.revocationList.onRevoked((name) => this.tokens.revoke(name));
   }
 
+  /** The current cluster file. `onRenewed` reports changes. */
   get file(): ClusterFile {
     return this.#file;
   }
 
+  /** The {@link issuerHash} of the current issuer. */
   get issuerHash(): string {
     return this.#issuerHash;
   }
@@ -122,11 +100,15 @@ class NodeTrust implements Trust {
     return this.#credential;
   }
 
+  /** Proves membership on libp2p connections. */
   get pass(): string {
     return this.#pass;
   }
 
-  /** Many peers bring the same file at once. Renewals take turns, so that only the first one starts a thread to sign. */
+  /**
+   * Switches to a newer cluster file. Throws if the file is not newer or belongs to another cluster.
+   * Many peers bring the same file at once. Renewals take turns, so that only the first one starts a thread to sign.
+   */
   renew(file: ClusterFile): Promise<void> {
     return this.#inTurn(() => this.#switchTo(file));
   }
@@ -147,6 +129,7 @@ class NodeTrust implements Trust {
     for (const listener of this.#listeners) listener(before);
   }
 
+  /** The file with the settings of single sign-on. */
   get ssoPath(): string {
     return join(trustDirectory(this.#dataDir), "sso.json");
   }
@@ -155,6 +138,7 @@ class NodeTrust implements Trust {
     return this.file.cluster;
   }
 
+  /** Calls `listener` with the previous file when the issuer changes. Connections that use the old issuer must close. */
   onRenewed(listener: (before: ClusterFile) => void): void {
     this.#listeners.push(listener);
   }
