@@ -6,6 +6,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { getOrCreate } from "../base/get-or-create.js";
 import { messageOf } from "../base/message-of.js";
 import { withoutFieldSets } from "../engine/front/format-spec.js";
 import type { KeeperHealth } from "../generated/logmr/v1/cluster.js";
@@ -286,9 +287,7 @@ export class KeptCatalog implements SourceCatalog {
       if (typeof outcome === "string" || outcome instanceof Error) files.delete(key);
       return outcome instanceof Error ? "not-holder" : outcome;
     };
-    const opened = files.get(key) ?? open();
-    files.set(key, opened);
-    return opened;
+    return getOrCreate(files, key, open);
   }
 
   /** Returns nothing if the source is not kept. Throws if the keeper fails. */

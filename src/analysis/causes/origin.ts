@@ -1,5 +1,6 @@
 /** Joins the chain of an incident with the change before it, and makes its origin the first finding. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
@@ -107,10 +108,12 @@ export function storyOf(
       node: step.machine,
       file: step.path,
       offset: step.offset,
-      ...(step.trace !== undefined && { trace: step.trace }),
-      ...(step.instance !== undefined && { instance: step.instance }),
-      ...(step.observation !== undefined && { observation: step.observation }),
-      ...(step.reported !== undefined && { call: step.reported }),
+      ...definedOnly({
+        trace: step.trace,
+        instance: step.instance,
+        observation: step.observation,
+        call: step.reported,
+      }),
     })),
     evidence,
     ...(evidence === "weak" && chain.doubt !== undefined && { doubt: chain.doubt }),

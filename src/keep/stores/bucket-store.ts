@@ -1,6 +1,5 @@
 /** Segments under a prefix in S3, or in a compatible store. */
 
-import { messageOf } from "../../base/message-of.js";
 import type { Locator } from "../../ports/executor.js";
 import { splitS3Url } from "../../sources/model/object-url.js";
 import { FetchError } from "../../sources/objects/fetch-error.js";
@@ -9,7 +8,7 @@ import { listDirectories, listPrefix } from "../../sources/objects/list-objects.
 import { deleteObject, putObject, type ServerEncryption } from "../../sources/objects/put-object.js";
 import { objectLocator } from "../../sources/reading/open-reader.js";
 import { OutageProbe } from "./outage-probe.js";
-import { SecondWriterError, type SegmentStore, type StoredObject } from "./segment-store.js";
+import { failureOf, SecondWriterError, type SegmentStore, type StoredObject } from "./segment-store.js";
 
 const NOT_IMPLEMENTED = 501;
 const UNCONDITIONAL =
@@ -49,16 +48,18 @@ export class BucketStore implements SegmentStore {
 
   directories(): Promise<readonly string[]> {
     const { bucket, key } = splitS3Url(`${this.location}/`);
-    return listDirectories(bucket, key).catch(this.#failure("list"));
+    return listDirectories(bucket, key).catch(failureOf("list", this.location));
   }
 
   list(): Promise<readonly StoredObject[]> {
-    return this.#list("").catch(this.#failure("list"));
+    return this.#list("").catch(failureOf("list", this.location));
   }
 
   read({ name, bytes, version }: StoredObject, start: number, end: number): Promise<Buffer> {
     const object = { url: `${this.location}/${name}`, size: bytes, version };
-    return fetchRange(object, Math.min(start, bytes), Math.min(end, bytes)).catch(this.#failure("read from"));
+    return fetchRange(object, Math.min(start, bytes), Math.min(end, bytes)).catch(
+      failureOf("read from", this.location),
+    );
   }
 
   /** The content is held in memory, because the request's signature covers it. */
@@ -67,14 +68,14 @@ export class BucketStore implements SegmentStore {
     for await (const part of content) parts.push(part);
     const body = Buffer.concat(parts.splice(0));
     if (this.#traits.conditions !== "honored" && (await this.#isTaken(name))) return "exists";
-    const version = await this.#put(`${this.location}/${name}`, body).catch(this.#failure("write to"));
+    const version = await this.#put(`${this.location}/${name}`, body).catch(failureOf("write to", this.location));
     if (version === undefined) return "exists";
     this.#lastPut = { name, bytes: body.length, version };
     return this.#lastPut;
   }
 
   async delete(name: string): Promise<void> {
-    const outcome = await deleteObject(`${this.location}/${name}`).catch(this.#failure("delete from"));
+    const outcome = await deleteObject(`${this.location}/${name}`).catch(failureOf("delete from", this.location));
     if (outcome !== "marked" || this.#traits.isVersioned) return;
     this.#traits.isVersioned = true;
     this.#options.onWarning?.(VERSIONED);
@@ -103,7 +104,7 @@ export class BucketStore implements SegmentStore {
   /** Replaces the condition. Two writers can pass it at once, so it throws if the previous object has been overwritten. */
   async #isTaken(name: string): Promise<boolean> {
     const find = async (wanted: string): Promise<StoredObject | undefined> =>
-      (await this.#list(wanted).catch(this.#failure("list"))).find((object) => object.name === wanted);
+      (await this.#list(wanted).catch(failureOf("list", this.location))).find((object) => object.name === wanted);
     const last = this.#lastPut;
     const current = last && (await find(last.name));
     if (current?.version && current.version !== last?.version)
@@ -132,11 +133,5 @@ export class BucketStore implements SegmentStore {
       conclude("refused");
       return version;
     }
-  }
-
-  #failure(action: string): (cause: unknown) => never {
-    return (cause) => {
-      throw new Error(`cannot ${action} ${this.location}: ${messageOf(cause)}`, { cause });
-    };
   }
 }

@@ -5,13 +5,12 @@
 
 import { type IncomingMessage, request } from "node:http";
 import { buffer } from "node:stream/consumers";
-import { messageOf } from "../../base/message-of.js";
 import type { Locator } from "../../ports/executor.js";
 import type { RemoteObject } from "../../sources/model/object-url.js";
 import { fetchRange } from "../../sources/objects/fetch-object.js";
 import { objectLocator } from "../../sources/reading/open-reader.js";
 import { OutageProbe } from "./outage-probe.js";
-import type { SegmentStore, StoredObject } from "./segment-store.js";
+import { failureOf, type SegmentStore, type StoredObject } from "./segment-store.js";
 
 export interface SegmentOperation {
   readonly kind: "check" | "list" | "read" | "put" | "delete";
@@ -54,7 +53,7 @@ export class ClusterStore implements SegmentStore {
 
   read(object: StoredObject, start: number, end: number): Promise<Buffer> {
     return fetchRange(this.#remote(object), Math.min(start, object.bytes), Math.min(end, object.bytes)).catch(
-      this.#failure("read from"),
+      failureOf("read from", this.location),
     );
   }
 
@@ -96,12 +95,6 @@ export class ClusterStore implements SegmentStore {
         if (response.statusCode !== 200) throw new Error(text);
         return JSON.parse(text) as Result;
       })
-      .catch(this.#failure(action));
-  }
-
-  #failure(action: string): (cause: unknown) => never {
-    return (cause) => {
-      throw new Error(`cannot ${action} ${this.location}: ${messageOf(cause)}`, { cause });
-    };
+      .catch(failureOf(action, this.location));
   }
 }

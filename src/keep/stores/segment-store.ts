@@ -1,6 +1,7 @@
 /** Where segments are: a directory, or a prefix in a bucket. */
 
 import type { DiskSpace } from "../../base/disk-space.js";
+import { messageOf } from "../../base/message-of.js";
 import { orElse } from "../../base/or-else.js";
 import type { Locator } from "../../ports/executor.js";
 
@@ -58,3 +59,10 @@ export function nodeOfDirectory(name: string): string | undefined {
   const node = orElse(() => decodeURIComponent(name), undefined);
   return node !== undefined && nodeDirectory(node) === name ? node : undefined;
 }
+
+/** Returns a rejection handler that names the action, such as `read from`, and the store. */
+export const failureOf =
+  (action: string, location: string) =>
+  (cause: unknown): never => {
+    throw new Error(`cannot ${action} ${location}: ${messageOf(cause)}`, { cause });
+  };

@@ -1,18 +1,12 @@
 /** Adds the keys that a scan found outside the sample to a format. See operators/unlisted-keys.ts. */
 
-import { orElse } from "../../../base/or-else.js";
 import { type Finding, isUnlistedKey, UNLISTED_KEY_CLASS } from "../../../job/findings.js";
 import { typeOfClasses } from "../model/guessed-types.js";
 import type { RecordColumn } from "../model/record-spec.js";
+import { parseStrings } from "../model/spec-syntax.js";
 import { typeForName } from "./identifiers.js";
 import { MAX_COLUMNS } from "./infer-records.js";
 import { keyedSpecOf, withColumns } from "./record-keys.js";
-
-/** Parses a field such as `["error","stack"]`. Returns undefined for anything else, which a restricted node could send. */
-function pathOf(field: string): readonly string[] | undefined {
-  const path: unknown = orElse(() => JSON.parse(field), undefined);
-  return Array.isArray(path) && path.length > 0 && path.every((key) => typeof key === "string") ? path : undefined;
-}
 
 /** Appends the keys by name. With `marks`, their columns record that they may come from another log. */
 export function withFoundKeys(format: string, findings: readonly Finding[], marks: boolean): string {
@@ -23,8 +17,9 @@ export function withFoundKeys(format: string, findings: readonly Finding[], mark
   if (spec === undefined) return format;
   const listed = new Set(spec.columns.map(({ path }) => path.join(".")));
   const columns = [...classes.keys()].sort().flatMap((field): RecordColumn | [] => {
-    const path = pathOf(field);
-    if (path === undefined || listed.has(path.join(".")) || (spec.kind === "logfmt" && path.length > 1)) return [];
+    // A field is like `["error","stack"]`, but a restricted node could send anything.
+    const path = parseStrings(field) ?? [];
+    if (path.length === 0 || listed.has(path.join(".")) || (spec.kind === "logfmt" && path.length > 1)) return [];
     const type = typeForName(spec.kind, { path, type: typeOfClasses(classes.get(field) ?? 0) });
     return { path, type, ...(marks && { sampled: "none" }) };
   });

@@ -165,7 +165,7 @@ function parsePlain(json: string): PlainSpec {
 }
 
 /** Returns undefined unless the text is a JSON array of strings. */
-function parseStrings(json: string): readonly string[] | undefined {
+export function parseStrings(json: string): readonly string[] | undefined {
   const list: unknown = orElse(() => JSON.parse(json), undefined);
   return Array.isArray(list) && list.every((item) => typeof item === "string") ? list : undefined;
 }

@@ -1,5 +1,6 @@
 /** Fills the table of assembly/lazy-dfa.ts. Ordinary text visits few states, even if the whole DFA has billions. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import type { Batch, Column } from "../../batches/batch.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { AutomatonBuilder } from "../../regex/automaton.js";
@@ -43,9 +44,9 @@ export class LazyDfa {
   /** The programs of all formats share one table for a pattern. */
   static of(batch: Batch, program: PatternProgram): LazyDfa {
     const stored = batch.shared("lazy DFAs", () => new Map<PatternProgram, LazyDfa>());
-    const dfa = stored.get(program) ?? batch.shared(`lazy DFA ${stored.size}`, () => new LazyDfa(batch, program));
-    stored.set(program, dfa);
-    return dfa;
+    return getOrCreate(stored, program, () =>
+      batch.shared(`lazy DFA ${stored.size}`, () => new LazyDfa(batch, program)),
+    );
   }
 
   /** Tests the strings of a batch. Returns false, now and from then on, if they need too many states. */

@@ -7,7 +7,7 @@ import type { CallExpression, Expression } from "../../plan.js";
 import { constantOf } from "../literals.js";
 import { addColumn, argumentOf, type CallCompiler, type Compilation, callOf, textOf } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
-import { END, repaired, rewrittenColumn, sliceColumn, textKernel } from "./text-columns.js";
+import { END, repaired, rewrittenColumn, sliceColumn, textKernel, writtenColumn } from "./text-columns.js";
 
 const ASCII = 0x80;
 /** One invalid byte expands to at most this many bytes of U+FFFD. */
@@ -133,13 +133,9 @@ function substringBounds(start: number, length?: number): Bounds | undefined {
 }
 
 function compileReverse(compiler: Compilation, call: CallExpression): Column {
-  const { kernels } = compiler.batch;
-  const buffer = new ScratchBuffer(compiler.batch);
+  const { reverseStrings } = compiler.batch.kernels.call;
   const text = compiler.compile(argumentOf(call, 0));
-  return addColumn(compiler, "string", (out, rows) => {
-    const target = buffer.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
-    kernels.call.reverseStrings(text.vector, target, out, rows);
-  });
+  return writtenColumn(compiler, text, (bytes) => MAX_REVERSED_BYTES * bytes, reverseStrings);
 }
 
 /** `concat` treats NULL as an empty string. */

@@ -56,24 +56,24 @@ export function repaired(compiler: Compilation, text: Column): Column {
   });
 }
 
-/**
- * Repairs a column's UTF-8, and transforms it with the kernel `write`. `maxBytesOf` bounds the output size, given the
- * input size and the row count.
- */
-export function rewrittenColumn(
+/** Transforms a column with the kernel `write`. `maxBytesOf` bounds the output size, given the input size and the row count. */
+export function writtenColumn(
   compiler: Compilation,
   text: Column,
   maxBytesOf: (textBytes: number, rows: number) => number,
   write: (text: VectorAddress, target: Address, out: VectorAddress, rows: number) => void,
 ): Column {
   const { batch } = compiler;
-  const valid = repaired(compiler, text);
   const buffer = new ScratchBuffer(batch);
   return addColumn(compiler, "string", (out, rows) => {
-    const target = buffer.take(maxBytesOf(Number(batch.kernels.call.stringBytes(valid.vector, rows)), rows));
-    write(valid.vector, target, out, rows);
+    const target = buffer.take(maxBytesOf(Number(batch.kernels.call.stringBytes(text.vector, rows)), rows));
+    write(text.vector, target, out, rows);
   });
 }
+
+/** Like {@link writtenColumn}, but repairs the column's UTF-8 first. */
+export const rewrittenColumn: typeof writtenColumn = (compiler, text, maxBytesOf, write) =>
+  writtenColumn(compiler, repaired(compiler, text), maxBytesOf, write);
 
 /** Empties the strings that contain none of the needles, so that a slower matcher rejects them at once. */
 export function candidates(compiler: Compilation, text: Column, needles: Needles): Column {

@@ -5,9 +5,9 @@ import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import { addColumn, argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
-import { rewrittenColumn, textAt, textKernel } from "./text-columns.js";
+import { rewrittenColumn, textAt, textKernel, writtenColumn } from "./text-columns.js";
 
 /** Maximum expansion of a route: `7` becomes `:id`. */
 const MAX_GROWTH = 3;
@@ -79,13 +79,8 @@ function lowerRows({ kernels }: Batch, column: Column, list: Address, count: num
 
 /** Invalid UTF-8 is not repaired first, because most strings have no escapes and are not copied. */
 function compileUnescaped(compiler: Compilation, call: CallExpression): Column {
-  const { batch } = compiler;
-  const { decodeEscapes, stringBytes } = batch.kernels.call;
   const text = compiler.compile(argumentOf(call, 0));
-  const buffer = new ScratchBuffer(batch);
-  return addColumn(compiler, "string", (out, rows) =>
-    decodeEscapes(text.vector, buffer.take(Number(stringBytes(text.vector, rows))), out, rows),
-  );
+  return writtenColumn(compiler, text, sameSize, compiler.batch.kernels.call.decodeEscapes);
 }
 
 export const URLS: Readonly<Record<string, CallCompiler>> = {

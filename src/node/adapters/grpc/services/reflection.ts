@@ -11,6 +11,7 @@ import type {
 import { ReflectionService } from "@grpc/reflection";
 import { service as healthService } from "grpc-health-check";
 import { assert } from "../../../../base/assert.js";
+import { lazy } from "../../../../base/lazy.js";
 import { descriptorSetBase64 } from "../../../../generated/descriptor-set.js";
 
 const METHOD = "ServerReflectionInfo";
@@ -22,7 +23,7 @@ interface Method extends MethodDefinition<unknown, unknown> {
   readonly handle: (call: Call) => void;
 }
 
-let methods: readonly Method[] | undefined;
+const methods = lazy(loadMethods);
 
 /** The descriptors are loaded by the first request, because that takes a sixth of a node's startup time. */
 export function addReflection(server: Server): void {
@@ -41,8 +42,7 @@ export function addReflection(server: Server): void {
 }
 
 function methodAt(path: string): Method {
-  methods ??= loadMethods();
-  const method = methods.find((candidate) => candidate.path === path);
+  const method = methods().find((candidate) => candidate.path === path);
   assert(method !== undefined, `@grpc/reflection has no method ${path}`);
   return method;
 }
