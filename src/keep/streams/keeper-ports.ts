@@ -1,10 +1,10 @@
 /** Everything outside a keeper except its stores. The simulation in `test/sim/keeper` implements these too. */
 
 import type { Clock } from "../../ports/clock.js";
-import type { ReadAt } from "../../sources/files/read-at.js";
 import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
 import type { Writer } from "../../sources/follow/open-writers.js";
 import type { ChangedDirectory } from "../../sources/follow/source-watch.js";
+import type { OpenFile } from "../../sources/reading/encodings.js";
 import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
 
 export interface KeeperClock extends Clock {
@@ -48,10 +48,7 @@ export interface SourceFiles {
 }
 
 /** The text of a stream, or its start. */
-export interface StreamText {
-  readonly path: string;
-  readonly read: ReadAt;
-  readonly size: number;
+export interface StreamText extends OpenFile {
   readonly mtimeMs: number;
   /** Set if the text is that of a whole file, so that its times are evidence of its zone. */
   readonly createdMs?: number;

@@ -4,14 +4,15 @@
  */
 
 import { crc32 } from "node:zlib";
+import type { Fingerprint } from "../../job/manifest-entry.js";
 import { identityOf } from "../files/file-identity.js";
 import type { SizeAndTime } from "../files/file-version.js";
 import { bytesBefore, CHECKED_BYTES, fingerprintAt, hasHead, readAfter } from "../files/fingerprint.js";
 import type { FileText } from "./file-text.js";
 import type { ListedFile } from "./log-place.js";
 
-/** Everything that is needed to resume following a file. */
-export interface FilePosition {
+/** Everything that is needed to resume following a file. `headBytes` is never 0. */
+export interface FilePosition extends Fingerprint {
   /** Unique among the files of one follower. */
   readonly id: number;
   readonly path: string;
@@ -22,10 +23,6 @@ export interface FilePosition {
   readonly birthtimeMs: number;
   /** The bytes before this offset have been delivered or skipped. */
   readonly offset: number;
-  /** The CRC-32 of the first `headBytes`, which are never 0, and that of the bytes before `offset`. */
-  readonly headBytes: number;
-  readonly headCrc32: number;
-  readonly lastCrc32: number;
   /** The file is not read, because it is compressed, is not text, or was rotated before following began. */
   readonly isIgnored: boolean;
 }

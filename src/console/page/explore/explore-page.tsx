@@ -21,7 +21,7 @@ import { type Narrowing, NarrowingBar, narrowingOf } from "./narrowing.js";
 import { Choice, Mark, Pending } from "./parts.js";
 import { PatternsTab } from "./patterns-tab.js";
 import { SearchBar } from "./search-bar.js";
-import { Share } from "./share.js";
+import { Share, type ShareProps } from "./share.js";
 import { ColumnsMenu, DownloadMenu } from "./table-tools.js";
 import { Timeline } from "./timeline.js";
 import { useDatedLines } from "./use-dated-lines.js";
@@ -82,11 +82,8 @@ function Tabs({ table, showsFacets, onFacets }: TabsProps): JSX.Element {
   );
 }
 
-interface PanesProps {
-  readonly result: SearchResult;
+interface PanesProps extends ShareProps {
   readonly spikes: readonly Spike[];
-  readonly question: WhyQuestion | undefined;
-  readonly table: Table;
   readonly narrowing: Narrowing | undefined;
   nameOfFile(file: string): string;
 }

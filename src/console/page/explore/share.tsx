@@ -61,7 +61,7 @@ function sqlOf({ search, condition = "true", first }: Table, identity: string): 
 const linkOf = ({ since = "all", until }: SearchSelection): string =>
   new URL(href("explore", { since, until, live: undefined }, params.value), location.href).href;
 
-interface ShareProps {
+export interface ShareProps {
   readonly result: SearchResult;
   readonly question: WhyQuestion | undefined;
   readonly table: Table;

@@ -13,7 +13,6 @@ import {
   innerName,
   type OutputColumn,
   type RowColumn,
-  type SortKey,
   type WindowCall,
 } from "../../plan.js";
 import { nodeText } from "../node-text.js";
@@ -23,14 +22,10 @@ import { RowKeys, rowPlans } from "./bind-rows.js";
 import type { Halves } from "./relation.js";
 
 /** The output of a SELECT, in terms of its rows or groups and its windows. */
-export interface SelectOutput {
-  readonly columns: readonly OutputColumn[];
+export interface SelectOutput extends Omit<FinishPlan, "having" | "windows"> {
   /** QUALIFY, a HAVING that converts an aggregate, or null for all rows. */
   readonly filter: Expression | null;
   readonly distinct: boolean;
-  readonly orderBy: readonly SortKey[];
-  readonly limit: number | null;
-  readonly offset: number;
 }
 
 /** The first stage, given the columns that later stages need. */
