@@ -101,15 +101,6 @@ const STOP_TIMEOUT_MS = 1_000;
 
 type Node = Libp2p<{ identify: unknown; ping: unknown; gossip: GossipSub }>;
 
-export interface Libp2pPeerNetwork extends PeerNetwork {
-  /** The bound address, with the actual port. */
-  readonly listen: string;
-  /** Lets peers compare this process with others that have its identity. */
-  serveTwins(handler: TwinHandler): void;
-  /** Closes all connections. No events are delivered afterward. */
-  stop(): Promise<void>;
-}
-
 /**
  * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `admission` or `localUsers`, accepts any peer. Throws
  * if the address cannot be bound.
@@ -167,7 +158,7 @@ export async function openPeerNetwork(
   });
   gater?.listenOn(node.getMultiaddrs());
   const bound = listenAddressOf(node, listen);
-  const network = new PeerNetworkOverLibp2p(identity.id, node, bound, topicOf(admission?.trust), gater);
+  const network = new Libp2pPeerNetwork(identity.id, node, bound, topicOf(admission?.trust), gater);
   admission?.trust.onRenewed(() => {
     for (const connection of node.getConnections()) connection.abort(new Error("the cluster has a new issuer"));
     network.changeTopic(topicOf(admission.trust));
@@ -205,8 +196,9 @@ function connect(node: Node, target: DialTarget): Promise<Connection> {
   });
 }
 
-class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
+export class Libp2pPeerNetwork implements PeerNetwork {
   readonly self: NodeId;
+  /** The bound address, with the actual port. */
   readonly listen: string;
   readonly #node: Node;
   readonly #gater: LocalUserGater | undefined;
@@ -253,6 +245,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     for (const connection of node.getConnections()) this.#compareWithOldest(connection);
   }
 
+  /** Lets peers compare this process with others that have its identity. */
   serveTwins(handler: TwinHandler): void {
     this.#node.handle(TWIN_PROTOCOL, (stream) => serveTwinStream(stream, handler)).catch(() => undefined);
   }
@@ -307,6 +300,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     this.#node.services.gossip.publish(this.#topic, message).catch(() => undefined);
   }
 
+  /** Closes all connections. No events are delivered afterward. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.race([this.#node.stop(), setTimeout(STOP_TIMEOUT_MS, undefined, { ref: false })]);
