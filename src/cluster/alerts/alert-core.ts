@@ -56,8 +56,7 @@ export class AlertCore {
     if (input.kind === "tick" || input.kind === "flush" || input.kind === "change") this.#outbox.flush(nowMs);
     this.#handle(context, input);
     this.#replication.settle(context);
-    const isCollecting = input.kind === "attempted" && this.#outbox.isCollecting;
-    if (input.kind !== "message" && !isCollecting && this.#isCaughtUp(context)) {
+    if (input.kind !== "message" && !this.#outbox.isCollecting && this.#isCaughtUp(context)) {
       const own = this.table.rules().filter((rule) => this.#owns(context, rule));
       this.#scheduler.cancelSuperseded((rule) => this.table.rule(rule.name) === rule);
       this.#scheduler.start(context, own, (rule) => this.#progressOf(context.wallMs, rule));
