@@ -56,11 +56,13 @@ export class AlertCore {
     if (input.kind === "tick" || input.kind === "flush" || input.kind === "change") this.#outbox.flush(nowMs);
     this.#handle(context, input);
     this.#replication.settle(context);
-    if (input.kind !== "message" && !this.#outbox.isCollecting && this.#isCaughtUp(context)) {
+    const { isCollecting } = this.#outbox;
+    if (input.kind !== "message" && !(input.kind === "attempted" && isCollecting) && this.#isCaughtUp(context)) {
       const own = this.table.rules().filter((rule) => this.#owns(context, rule));
       this.#scheduler.cancelSuperseded((rule) => this.table.rule(rule.name) === rule);
       this.#scheduler.start(context, own, (rule) => this.#progressOf(context.wallMs, rule));
-      this.#outbox.deliver(context, own, new Set([...this.#committing].flat()));
+      // Delivering writes the collected outcomes, so it waits for the next tick.
+      if (!isCollecting) this.#outbox.deliver(context, own, new Set([...this.#committing].flat()));
     }
     const effects = this.#effects;
     this.#effects = [];
