@@ -5,17 +5,23 @@ import { nodeProblem } from "../../transport/grpc/node-problem.js";
 /** Delay before the next address is tried in parallel. A slow node can still win. */
 const STAGGER_MS = 1_000;
 
-/** Returns the address of a node that responds, or an error message for each address, which includes the address. */
+export interface UnresponsiveNode {
+  readonly address: string;
+  /** An error message that includes the address. */
+  readonly problem: string;
+}
+
+/** Returns the address of a node that responds, or the error for each address. */
 export function findNode(
   addresses: readonly string[],
   problemAt: typeof nodeProblem = nodeProblem,
-): Promise<string | readonly string[]> {
+): Promise<string | readonly UnresponsiveNode[]> {
   return new Promise((resolve) => {
-    const unanswered: string[] = [];
+    const unanswered: UnresponsiveNode[] = [];
     const others = new AbortController();
     let started = 0;
     let timer: NodeJS.Timeout | undefined;
-    const end = (outcome: string | readonly string[]): void => {
+    const end = (outcome: string | readonly UnresponsiveNode[]): void => {
       clearTimeout(timer);
       others.abort();
       resolve(outcome);
@@ -29,7 +35,7 @@ export function findNode(
       void problemAt(address, others.signal).then((problem) => {
         if (others.signal.aborted) return;
         if (problem === undefined) return end(address);
-        unanswered.push(problem);
+        unanswered.push({ address, problem });
         if (unanswered.length === addresses.length) end(unanswered);
         else tryNext();
       });
@@ -38,4 +44,5 @@ export function findNode(
   });
 }
 
-export const noNodeRespondsError = (unanswered: readonly string[]): string => [...new Set(unanswered)].join("\n");
+export const noNodeRespondsError = (unanswered: readonly UnresponsiveNode[]): string =>
+  [...new Set(unanswered.map(({ problem }) => problem))].join("\n");

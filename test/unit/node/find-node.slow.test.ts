@@ -95,6 +95,7 @@ describe("Of several nodes", () => {
   });
 
   test("each is reported if none responds", async () => {
-    expect(await answering().find(["a:1", "b:1"])).toEqual(["silence", "silence"]);
+    const unanswered = ["a:1", "b:1"].map((address) => ({ address, problem: "silence" }));
+    expect(await answering().find(["a:1", "b:1"])).toEqual(unanswered);
   });
 });
