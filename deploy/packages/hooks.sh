@@ -13,6 +13,11 @@ before_upgrade() {
   fi
 }
 
+# The .deb has no conffile, because dpkg would ask about an edited one while the node is stopped, and fail without a terminal.
+create_settings() {
+  [ -e /etc/logmr/node.yaml ] || [ -L /etc/logmr/node.yaml ] || install -D -m 644 /usr/lib/logmr/default-node.yaml /etc/logmr/node.yaml
+}
+
 after_install() {
   if command -v systemd-sysusers >/dev/null; then
     systemd-sysusers logmr.conf
@@ -44,7 +49,7 @@ after_remove() {
 
 # The user is kept, because it may own files elsewhere. The data directory may be a mount point.
 purge() {
-  rm -f /etc/logmr/join.env /etc/logmr/token
+  rm -f /etc/logmr/node.yaml /etc/logmr/join.env /etc/logmr/token
   if [ -d /var/lib/logmr ]; then find /var/lib/logmr/ -xdev -mindepth 1 -delete; fi
   rmdir /var/lib/logmr /etc/logmr 2>/dev/null || true
 }

@@ -1,6 +1,6 @@
 /** Builds the tarball, the .deb and the .rpm. All use gzip, because xz takes ten times as long. */
 
-import { cpSync, readdirSync } from "node:fs";
+import { cpSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { type Target, writePortableTree, writeSystemTree } from "./file-trees.js";
 import { ARCHITECTURES } from "./native-files.js";
@@ -39,13 +39,14 @@ async function buildTarball(target: Target, scratch: string, out: string): Promi
 /** The cases of each maintainer script. See chapter 6 of the Debian Policy Manual, and deploy/packages/hooks.sh. */
 const DEB_SCRIPTS = {
   preinst: "upgrade) before_upgrade ;;",
-  postinst: "configure | abort-upgrade) after_install ;;",
+  postinst: "configure | abort-upgrade) create_settings; after_install ;;",
   prerm: "remove) before_remove ;;",
   postrm: "remove) after_remove ;; purge) purge ;;",
 } as const;
 
 async function buildDeb(target: Target, scratch: string, out: string): Promise<void> {
   await writeSystemTree(scratch, target);
+  renameSync(join(scratch, "etc/logmr/node.yaml"), join(scratch, "usr/lib/logmr/default-node.yaml"));
   const arch = ARCHITECTURES[target.arch].debian;
   const control = template("control", {
     VERSION: systemVersion(target.version),
@@ -56,7 +57,6 @@ async function buildDeb(target: Target, scratch: string, out: string): Promise<v
   const sums = await execute("find", ["usr", "-type", "f", "-exec", "md5sum", "{}", "+"], { cwd: scratch });
   put(join(scratch, "DEBIAN/control"), control);
   put(join(scratch, "DEBIAN/md5sums"), sums);
-  put(join(scratch, "DEBIAN/conffiles"), "/etc/logmr/node.yaml\n");
   for (const [name, cases] of Object.entries(DEB_SCRIPTS)) {
     const script = `#!/bin/sh\nset -e\n${template("hooks.sh")}\ncase $1 in ${cases} esac\n`;
     put(join(scratch, "DEBIAN", name), script, 0o755);
