@@ -11,7 +11,7 @@ import type { MatchingFile } from "../../client/search/matching-files.js";
 import type { RecordColumns } from "../../client/search/record-columns.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
 import type { SearchRequest } from "../../client/search/search-request.js";
-import { timesOf } from "../../client/time-range.js";
+import { rangeLacksZone, timesOf } from "../../client/time-range.js";
 import { formatRows, type RowFormat } from "../../engine/front/output.js";
 import type { LogRecord, Search } from "../../engine/front/search.js";
 import { monotonicMs } from "../../runtime/clock.js";
@@ -186,6 +186,7 @@ function requestOf(search: Search, flags: Flags, { output, fields, isTTY }: Layo
   if (flags.cursor !== undefined && limit === undefined) throw usageError("--cursor needs -n, the size of a page");
   return {
     ...timesOf({ ...flags, seek: false }),
+    rangeLacksZone: rangeLacksZone(flags),
     search,
     limit,
     before,

@@ -24,7 +24,7 @@ import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-c
 import { allSelection, streamAllMatches } from "./all-matches.js";
 import { MatchContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
-import { emptyRangeNotes } from "./empty-range.js";
+import { emptyRangeNotes, rangeZoneNotes } from "./empty-range.js";
 import { conversionNotes, fieldNotes, shadowedFieldNotes, withoutNeedlessPlain } from "./field-notes.js";
 import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
@@ -112,7 +112,9 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
     memoryBytes,
     usualSeek: seekTo(request.sinceMs, request.seeks),
     needsNoKeys,
-    findsDoubts: fieldTestsOf(request.search.root).some(({ name }) => /^_(?:client|user)$/i.test(name)),
+    findsDoubts:
+      request.rangeLacksZone === true ||
+      fieldTestsOf(request.search.root).some(({ name }) => /^_(?:client|user)$/i.test(name)),
     mayRepeatUse: true,
     screen: screenFor(request),
   };
@@ -259,6 +261,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const scope = { ...request, snapshot };
   const advise = async (): Promise<readonly Note[]> => [
     ...(foundNothing && explainsRange ? await emptyRangeNotes(snapshot, request) : []),
+    ...(await rangeZoneNotes(snapshot, request)),
     ...(foundNothing ? await shadowedFieldNotes(scope, request.search) : []),
     ...(await respellingNotes(scope, request.search, !foundNothing)),
     ...(foundNothing ? await missingUnitNotes(scope, request.search) : []),
