@@ -32,6 +32,8 @@ const deeds = {
 
 function isDue(fault, descriptor, length, position) {
   if (position > fault.at || position + length <= fault.at) return false;
+  // The fault stands for a crash in a scan. A node's file table reads the same bytes, but only for a checksum.
+  if (process.argv[1]?.endsWith("table.js")) return false;
   if (!fs.readlinkSync(`/proc/self/fd/${descriptor}`).endsWith(fault.file)) return false;
   if (fault.times === undefined) return true;
   if (fs.existsSync(fault.counter) && fs.statSync(fault.counter).size >= fault.times) return false;

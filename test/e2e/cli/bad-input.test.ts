@@ -152,7 +152,8 @@ describe("A node rejects, and survives,", () => {
     exchange.close();
     expect(refused).toMatchObject({ failure: "declined", detail: expect.stringContaining("semantics version") });
     const job = JSON.parse((await runClient(["status", manifest.jobId, "--node", node.grpc])).stdout);
-    expect(job).toMatchObject({ state: "RUNNING", bytesDone: 0 });
+    expect(job).toMatchObject({ state: "FAILED", bytesDone: 0 });
+    expect(JSON.stringify(job)).toContain("planned by another version of logmr");
   });
 });
 
