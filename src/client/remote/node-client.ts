@@ -77,8 +77,12 @@ const NO_RESPONSE: readonly code[] = [code.UNAVAILABLE, code.DEADLINE_EXCEEDED, 
 
 /** Timeout for calls that should return immediately. */
 const CALL_TIMEOUT_MS = 30_000;
-/** The calls without a deadline: the nodes read all their segments, or the node waits for the receiver. */
-const UNLIMITED_CALLS: readonly string[] = ["/logmr.v1.Cluster/Forget", "/logmr.v1.Alerts/TestReceiver"];
+/** These calls read all segments, sample all files, or wait for a receiver, so they have no deadline. Keepalive detects a frozen node. */
+const UNLIMITED_CALLS: readonly string[] = [
+  "/logmr.v1.Cluster/Forget",
+  "/logmr.v1.Cluster/ListSources",
+  "/logmr.v1.Alerts/TestReceiver",
+];
 
 /** The job ID, and the number of durable replicas when the job was acknowledged. */
 export interface SubmittedJob {

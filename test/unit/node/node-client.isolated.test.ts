@@ -69,6 +69,22 @@ test("A node is unreachable whenever gRPC abandons a call, whatever the message"
   silent.forceShutdown();
 });
 
+test("A listing of the sources has no deadline, because a node samples each new file", async () => {
+  const deadlines: unknown[] = [];
+  const record = (call, callback) => {
+    deadlines.push(call.getDeadline());
+    callback({ code: code.NOT_FOUND });
+  };
+  const node = new Server();
+  node.addService(ClusterService, { listSources: record, listMembers: record });
+  const caller = new NodeClient(`127.0.0.1:${await listenOn(node)}`);
+  await expect(caller.sources()).rejects.toThrow();
+  await expect(caller.members()).rejects.toThrow();
+  expect(deadlines.map((deadline) => Number.isFinite(Number(deadline)))).toEqual([false, true]);
+  caller.close();
+  node.forceShutdown();
+});
+
 test("The job service is unavailable until the node is serving", async () => {
   await expect(client.jobs()).rejects.toMatchObject({ cause: { code: code.UNIMPLEMENTED } });
 });
