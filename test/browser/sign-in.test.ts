@@ -66,7 +66,17 @@ describeInChromium("Single sign-on", ({ visit }) => {
     const { page } = await visit(cluster.url);
     await signIn(page, "ada");
     await page.getByRole("button", { name: "Sign out" }).waitFor();
-    await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Sign out" }).click()]);
+    // Without a status, the page does not know who is signed in.
+    await page.route(/\/status$/, (route) => route.abort());
+    await page.reload();
+    const [signedOut] = await Promise.all([
+      page.waitForResponse("**/sso/sign-out"),
+      page.waitForEvent("load"),
+      page.getByRole("button", { name: "Sign out" }).click(),
+    ]);
+    expect(signedOut.status()).toBe(200);
+    await page.unrouteAll();
+    await page.reload();
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
     for (const attempt of ["first", "after an abandoned one"]) {
       const [tab] = await Promise.all([

@@ -52,10 +52,9 @@ function startSignIn(): void {
 
 /** Reloads the page, so that nothing of this person remains in it. */
 async function signOut(): Promise<void> {
-  if (status.peek().person !== undefined) {
-    localStorage.setItem(OTHER_KEY, "");
-    await post("sso/sign-out", {}).catch(() => undefined);
-  }
+  // Until the status arrives, the page cannot tell a session from a fixed token.
+  localStorage.setItem(OTHER_KEY, "");
+  await post("sso/sign-out", {}).catch(() => undefined);
   setToken(null);
   clearHistory();
   clearDrafts();

@@ -23,6 +23,11 @@ export async function serveSignIn(
     const provider = signIn === undefined ? null : await signIn.providerHost().catch(() => "");
     return send({ provider, hasToken } satisfies SignInMethods);
   }
+  if (pathname === "/sso/sign-out") {
+    checkMethod(request, response, ["POST"]);
+    signIn?.sessions.close(bearerOf(request.headers) ?? "");
+    return send({});
+  }
   if (signIn === undefined) return false;
   if (pathname === "/sso/start" || pathname === "/sso/callback") {
     checkMethod(request, response, ["GET"]);
@@ -30,13 +35,8 @@ export async function serveSignIn(
     response.writeHead(303, { Location: await next });
     return true;
   }
-  if (pathname === "/sso/finish") {
-    checkMethod(request, response, ["POST"]);
-    const { code = "", state = "" }: Readonly<Record<string, unknown>> = { ...((await readJson(request)) as object) };
-    return send({ token: signIn.finish(String(code), String(state)) });
-  }
-  if (pathname !== "/sso/sign-out") return false;
+  if (pathname !== "/sso/finish") return false;
   checkMethod(request, response, ["POST"]);
-  signIn.sessions.close(bearerOf(request.headers) ?? "");
-  return send({});
+  const { code = "", state = "" }: Readonly<Record<string, unknown>> = { ...((await readJson(request)) as object) };
+  return send({ token: signIn.finish(String(code), String(state)) });
 }
