@@ -5,13 +5,14 @@ import type { RunQuery } from "../analysis/run-query.js";
 import { withPredicate } from "../analysis/search/with-predicate.js";
 import { definedOnly } from "../base/defined-only.js";
 import { checkSearch, type Search } from "../engine/front/search.js";
-import { distinctNotes, type Note } from "../job/note.js";
+import { distinctNotes } from "../job/note.js";
 import { seekTo } from "../job/request.js";
 import { COMPLETE, combinedStatus } from "./combined-status.js";
-import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
+import type { ClientOptions, QueryResult, Snapshot, TimeRange } from "./query-client.js";
 import { withReachableLogs } from "./search/search-logs.js";
+import { rangeZoneNotes } from "./search/time-zone-notes.js";
 
-export interface AnalysisOptions {
+export interface AnalysisOptions extends TimeRange {
   readonly search?: Search | undefined;
   /** See {@link seekTo}. */
   readonly seeks?: boolean | undefined;
@@ -45,10 +46,10 @@ export function analyzeLogs<Value>(
 /** @public Like {@link analyzeLogs}, for inputs that are already open. */
 export async function analyzeSnapshot<Value>(
   snapshot: Snapshot,
-  { search, seeks }: AnalysisOptions,
+  { search, seeks, ...range }: AnalysisOptions,
   analyze: Analyze<Value>,
 ): Promise<Analyzed<Value>> {
-  const notes: Note[] = [];
+  const notes = [...(await rangeZoneNotes(snapshot, range))];
   let status = COMPLETE;
   let read: Omit<Analyzed<Value>, "value" | "status" | "notes"> = {
     leftOut: undefined,

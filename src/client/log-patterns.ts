@@ -4,13 +4,13 @@ import { findPatterns, type PatternRequest, type PatternResult } from "../analys
 import { DAY_MS } from "../base/time-units.js";
 import { extentOf } from "../job/extent.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
-import type { ClientOptions, TimeRange } from "./query-client.js";
+import type { ClientOptions } from "./query-client.js";
 import { checkTimestamps } from "./search/search-logs.js";
 
 /** The day before the time range decides which patterns are new. Throws what a query throws. */
 export const logPatterns = (
   options: ClientOptions,
-  request: AnalysisOptions & TimeRange & Pick<PatternRequest, "mergesExceptions">,
+  request: AnalysisOptions & Pick<PatternRequest, "mergesExceptions">,
 ): Promise<Analyzed<PatternResult>> =>
   analyzeLogs(
     { ...options, extent: extentOf(request, DAY_MS) },

@@ -5,7 +5,6 @@ import type { PatternResult } from "../../analysis/patterns/find-patterns.js";
 import { seekNotes } from "../../client/explain-result.js";
 import { logPatterns } from "../../client/log-patterns.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
-import { timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { noteTexts } from "../../job/note.js";
 import { formatCount } from "../../report/figures.js";
@@ -19,6 +18,7 @@ import {
   clientOptionsOf,
   maxResultOption,
   OPTIONAL_INPUTS_HELP,
+  searchTimesOf,
 } from "../options/query-options.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
@@ -79,7 +79,7 @@ async function textAndInputs(args: readonly string[], flags: Flags): ReturnType<
 
 async function runPatterns(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
   const { texts, inputs } = await textAndInputs(first === undefined ? [] : [first, ...others], flags);
-  const times = timesOf({ ...(await withLogZone(inputs, flags)), seek: false });
+  const times = searchTimesOf(await withLogZone(inputs, flags));
   const search = texts.length === 0 ? undefined : searchOf(texts, flags);
   const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;
   // Programs select rows by their template, so JSON lists every template of an exception.

@@ -11,7 +11,6 @@ import type { MatchingFile } from "../../client/search/matching-files.js";
 import type { RecordColumns } from "../../client/search/record-columns.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
 import type { SearchRequest } from "../../client/search/search-request.js";
-import { rangeLacksZone, timesOf } from "../../client/time-range.js";
 import { formatRows, type RowFormat } from "../../engine/front/output.js";
 import type { LogRecord, Search } from "../../engine/front/search.js";
 import { monotonicMs } from "../../runtime/clock.js";
@@ -25,6 +24,7 @@ import {
   maxResultOption,
   noIndexOption,
   OPTIONAL_INPUTS_HELP,
+  searchTimesOf,
 } from "../options/query-options.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { checkNotRead } from "../output/output-file.js";
@@ -185,8 +185,7 @@ function requestOf(search: Search, flags: Flags, { output, fields, isTTY }: Layo
   const limit = printsNoRecords(flags) ? 0 : (flags.lines ?? (isTTY && flags.all !== true ? screenful : undefined));
   if (flags.cursor !== undefined && limit === undefined) throw usageError("--cursor needs -n, the size of a page");
   return {
-    ...timesOf({ ...flags, seek: false }),
-    rangeLacksZone: rangeLacksZone(flags),
+    ...searchTimesOf(flags),
     search,
     limit,
     before,

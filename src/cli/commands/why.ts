@@ -3,7 +3,6 @@
 import { type Command, Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
-import { timesOf } from "../../client/time-range.js";
 import { type WhyLogsRequest, whyJson, whyLogs, windowOf } from "../../client/why-logs.js";
 import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
@@ -13,6 +12,7 @@ import {
   addResourceOptions,
   clientOptionsOf,
   OPTIONAL_INPUTS_HELP,
+  searchTimesOf,
 } from "../options/query-options.js";
 import { listOption } from "../options/repeatable-option.js";
 import { noSeekOption, seekOption } from "../options/seek-options.js";
@@ -78,7 +78,7 @@ async function runWhy(first: string | undefined, others: readonly string[], give
   const { texts, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], given);
   const flags = await withLogZone(inputs, given);
   const request: WhyLogsRequest = {
-    ...timesOf({ ...flags, seek: false }),
+    ...searchTimesOf(flags),
     slow: flags.duration ?? flags.slow,
     window: windowOf(flags),
     baseline: flags.baseline,

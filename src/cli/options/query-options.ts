@@ -122,6 +122,12 @@ export const queryTimesOf = (flags: TimeFlags, logZone?: string): TimeRange => (
   ...(rangeLacksZone(flags) && { rangeLacksZone: true }),
 });
 
+/** Returns the time range of a search or an analysis, which applies `--seek` to each of its queries. */
+export const searchTimesOf = (flags: TimeFlags): TimeRange => ({
+  ...timesOf({ ...flags, seek: false }),
+  rangeLacksZone: rangeLacksZone(flags),
+});
+
 /** Removes `log` from the help of `--tz`, for a command that does not read the logs itself. */
 export function withoutLogZone<Given extends Command>(command: Given): Given {
   const option = command.options.find(({ long }) => long === "--tz");

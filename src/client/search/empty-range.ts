@@ -1,4 +1,4 @@
-/** Explains a time range that has no records, or is in another zone than the logs. */
+/** Explains a time range that has no records. */
 
 import { hasRange, rangeCondition } from "../../analysis/search/matches.js";
 import { definedOnly } from "../../base/defined-only.js";
@@ -12,15 +12,6 @@ import type { SearchRequest } from "./search-request.js";
 /** Of a larger input, only the ends of the files are read again. */
 const MAX_SCANNED_BYTES = 64 * 1024 * 1024;
 const END_BYTES = 4 * 1024 * 1024;
-
-/** The range is part of a search's condition, so its query has no note on logs that write another offset. */
-export async function rangeZoneNotes(snapshot: Snapshot, request: TimeRange): Promise<readonly Note[]> {
-  const { sinceMs, untilMs, timeZone, rangeLacksZone } = request;
-  if (rangeLacksZone !== true || !snapshot.fields.has("_time")) return [];
-  const range = definedOnly({ sinceMs, untilMs, timeZone, rangeLacksZone });
-  const { notes } = await snapshot.query({ sql: "SELECT _time FROM logs LIMIT 0", ...range });
-  return notes.filter(({ code }) => code === "range-in-utc");
-}
 
 /** Returns no note if the range has records, or if the logs have no timestamps. */
 export async function emptyRangeNotes(

@@ -75,13 +75,6 @@ export async function shadowedFieldNotes(scope: SearchedScope, search: Search): 
   return notes;
 }
 
-/** Matches are converted to `timeZone` only when they are printed, so their query has no note on logs without a time zone. */
-export async function conversionNotes(snapshot: Snapshot, timeZone = "UTC"): Promise<readonly Note[]> {
-  if (timeZone === "UTC" || !snapshot.fields.has("_time")) return [];
-  const { notes } = await snapshot.query({ sql: "SELECT _time FROM logs LIMIT 0", timeZone });
-  return notes.filter(({ code }) => code === "zone-unknown");
-}
-
 /** Returns the terms that every match satisfies. */
 const requiredTermsOf = (node: Search["root"]): readonly Search["root"][] =>
   node.kind === "and" ? node.operands.flatMap(requiredTermsOf) : [node];

@@ -24,8 +24,8 @@ import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-c
 import { allSelection, streamAllMatches } from "./all-matches.js";
 import { MatchContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
-import { emptyRangeNotes, rangeZoneNotes } from "./empty-range.js";
-import { conversionNotes, fieldNotes, shadowedFieldNotes, withoutNeedlessPlain } from "./field-notes.js";
+import { emptyRangeNotes } from "./empty-range.js";
+import { fieldNotes, shadowedFieldNotes, withoutNeedlessPlain } from "./field-notes.js";
 import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
 import { type MatchingFile, matchingFiles } from "./matching-files.js";
@@ -34,6 +34,7 @@ import { withRecentStart } from "./recent-start.js";
 import type { RecordColumns } from "./record-columns.js";
 import { respellingNotes } from "./respelling-notes.js";
 import type { SearchRequest } from "./search-request.js";
+import { conversionNotes, rangeZoneNotes } from "./time-zone-notes.js";
 import { missingUnitNotes } from "./unit-notes.js";
 
 export interface SearchEvents {

@@ -90,6 +90,15 @@ test.each([["old:tokyo.log"], [join(old, "tokyo.log")]])(
   },
 );
 
+test.each(["why", "patterns"])("%s names the zone of its range", async (command) => {
+  for (const input of ["old:tokyo.log", join(old, "tokyo.log")]) {
+    const run = (...flags: readonly string[]) =>
+      runClient([command, input, "--since", "2026-03-02 09:30", ...flags], { LOGMR_NODE: node });
+    expect((await run()).stderr, input).toContain("pass --tz log");
+    expect(await run("--tz", "log"), input).toMatchObject({ code: 0, stderr: expect.not.stringContaining("--tz") });
+  }
+});
+
 test.each([
   ["local and cluster inputs", ["query", COUNT, "web:", api], 2, /cannot read the local input .* together/],
   ["a source and a FROM", ["query", `${COUNT} FROM 'api:*'`, "web:"], 2, /use FROM logs/],
