@@ -10,13 +10,13 @@ import { LONGEST_WAIT_MS } from "../../support/polling.js";
 
 /**
  * Without `--keep`, a `query` counts the lines that exist, and has a `gap` if others are nowhere. `tail` has printed each text
- * once, and cannot take back an old version. With `--keep`, each event counts once.
+ * once per file, and cannot take back an old version. With `--keep`, each event counts once.
  */
 const HISTORIES = {
   renamed: { commands: "mv app.log app.log.1", query: 100, gap: false, tail: 100, keep: 100 },
   compressed: { commands: "mv app.log app.log.1; gzip app.log.1", query: 100, gap: false, tail: 100, keep: 100 },
   copytruncate: { commands: "cp app.log app.log.1; : >app.log", query: 100, gap: false, tail: 100, keep: 100 },
-  copied: { commands: "cp app.log app.log.bak", query: 200, gap: false, tail: 200, keep: 200 },
+  copied: { commands: "cp app.log app.log.bak", query: 100, gap: false, tail: 200, keep: 100 },
   olddir: { commands: "mkdir old; mv app.log old/app.log.1", query: 100, gap: false, tail: 100, keep: 100 },
   replaced: { commands: "cp app.log .new; mv .new app.log", query: 100, gap: false, tail: 100, keep: 100 },
   removed: { commands: "rm app.log", query: 0, gap: true, tail: 100, keep: 100 },

@@ -230,7 +230,7 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped without a build)", () => {
   it("detects formats and lists them", () => {
     expect(JSON.parse(run(["detect", "--output", "json", LOG]).stdout)).toEqual([
       {
-        ...{ file: LOG, format: "combined", lines: 9, parsed: 8 },
+        ...{ file: LOG, format: "combined", lines: 9, parsed: 8, fieldsInText: [] },
         canonical: {
           _time: ["time"],
           _level: ["status"],
