@@ -77,12 +77,10 @@ const NO_RESPONSE: readonly code[] = [code.UNAVAILABLE, code.DEADLINE_EXCEEDED, 
 
 /** Timeout for calls that should return immediately. */
 const CALL_TIMEOUT_MS = 30_000;
-/** These calls read all segments, sample all files, or wait for a receiver, so they have no deadline. Keepalive detects a frozen node. */
-const UNLIMITED_CALLS: readonly string[] = [
-  "/logmr.v1.Cluster/Forget",
-  "/logmr.v1.Cluster/ListSources",
-  "/logmr.v1.Alerts/TestReceiver",
-];
+/** The calls without a deadline: the nodes read all their segments, or the node waits for the receiver. */
+const UNLIMITED_CALLS: readonly string[] = ["/logmr.v1.Cluster/Forget", "/logmr.v1.Alerts/TestReceiver"];
+/** A node samples each new file before it lists it, and waits two minutes for another node that does so. */
+const LISTING_TIMEOUT_MS = 180_000;
 
 /** The job ID, and the number of durable replicas when the job was acknowledged. */
 export interface SubmittedJob {
@@ -318,7 +316,8 @@ export class NodeClient {
 
   /** Calls a method of any of the node's services. */
   async call<Called extends Method>(method: Called, request: RequestOf<Called>): Promise<ResponseOf<Called>> {
-    const timeoutMs = UNLIMITED_CALLS.includes(method.path) ? undefined : CALL_TIMEOUT_MS;
+    const limitMs = method.path === ClusterService.listSources.path ? LISTING_TIMEOUT_MS : CALL_TIMEOUT_MS;
+    const timeoutMs = UNLIMITED_CALLS.includes(method.path) ? undefined : limitMs;
     return await callMethod(this.#jobs, method, request, timeoutMs).catch((error: ServiceError) =>
       Promise.reject(this.#errorOf(error)),
     );

@@ -69,10 +69,10 @@ test("A node is unreachable whenever gRPC abandons a call, whatever the message"
   silent.forceShutdown();
 });
 
-test("A listing of the sources has no deadline, because a node samples each new file", async () => {
-  const deadlines: unknown[] = [];
+test("A listing of the sources has a later deadline than other calls, because a node samples each new file", async () => {
+  const deadlines: number[] = [];
   const record = (call, callback) => {
-    deadlines.push(call.getDeadline());
+    deadlines.push(Number(call.getDeadline()));
     callback({ code: code.NOT_FOUND });
   };
   const node = new Server();
@@ -80,7 +80,8 @@ test("A listing of the sources has no deadline, because a node samples each new 
   const caller = new NodeClient(`127.0.0.1:${await listenOn(node)}`);
   await expect(caller.sources()).rejects.toThrow();
   await expect(caller.members()).rejects.toThrow();
-  expect(deadlines.map((deadline) => Number.isFinite(Number(deadline)))).toEqual([false, true]);
+  expect(deadlines[0]).toBeGreaterThan(deadlines[1] + 60_000);
+  expect(deadlines[0]).toBeLessThan(Number.POSITIVE_INFINITY);
   caller.close();
   node.forceShutdown();
 });
