@@ -14,6 +14,8 @@ import type { TimeRange } from "./query-client.js";
 export interface TimeFlags {
   readonly since?: string | undefined;
   readonly until?: string | undefined;
+  /** The start of the window that `why` examines. */
+  readonly from?: string | undefined;
   readonly tz?: string | undefined;
   /** The zone of the machine, if a command uses it in place of `tz`. Undefined for UTC. */
   readonly machineTz?: string | undefined;
@@ -90,8 +92,8 @@ function recentTime(
 const ISO_WITHOUT_ZONE = /^\d{4}-\d\d?-\d\d?(?:[ T][\d:.]+)?$/i;
 
 /** Whether the range has a date that is read in the machine's zone, because nothing names another one. */
-export const rangeLacksZone = ({ since, until, tz, logTz }: TimeFlags): boolean =>
-  tz === undefined && logTz === undefined && [since, until].some((text = "") => ISO_WITHOUT_ZONE.test(text));
+export const rangeLacksZone = ({ since, until, from, tz, logTz }: TimeFlags): boolean =>
+  tz === undefined && logTz === undefined && [since, until, from].some((text = "") => ISO_WITHOUT_ZONE.test(text));
 
 const HALF_YEAR_MS = 183 * DAY_MS;
 

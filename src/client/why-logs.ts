@@ -6,6 +6,7 @@ import { MAX_RUN_PATTERNS } from "../analysis/failures/run-lines.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { explainRun } from "../analysis/why/explain-run.js";
 import { explainWhy, WhyError, within } from "../analysis/why/explain-why.js";
+import { definedOnly } from "../base/defined-only.js";
 import { nameList } from "../base/name-list.js";
 import { HOUR_MS } from "../base/time-units.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
@@ -46,7 +47,11 @@ export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): 
   const extent = extentOf({ sinceMs, untilMs });
   const healthy = request.baselineLogs && (await healthyLogsOf(request.baselineLogs, request));
   const analysis = whyAnalysis(request, healthy);
-  const analyzed = await analyzeLogs({ ...options, extent }, { ...request, title: "why" }, analysis);
+  const analyzed = await analyzeLogs(
+    { ...options, extent },
+    { ...request, ...definedOnly({ sinceMs }), title: "why" },
+    analysis,
+  );
   const comparesLines = healthy !== undefined && (sinceMs ?? untilMs) === undefined;
   const handled = comparesLines ? [...HANDLED_NOTES, ...PLAIN_TEXT_NOTES] : HANDLED_NOTES;
   // Without a search, every value in its queries was copied from the masked logs.

@@ -25,6 +25,6 @@ export function otherOffsetNotes({ request, formats, traitsOf }: NotedState, nam
   const files = namesWhere((_, file) => offsetOf(file) !== undefined);
   if (files.length === 0) return [];
   const offset = [...new Set(formats.flatMap((_, file) => offsetOf(file) ?? []))].sort().join(" and ");
-  const text = `The time range is read in ${timeZone}, but the timestamps in ${logList(files)} are at ${offset}. For the zone of the log, pass --tz log.`;
+  const text = `The time range is read in ${timeZone}, but the timestamps in ${logList(files)} are at ${offset}. For the zone of the log, pass --tz log, or its offset.`;
   return [noteOf("range-in-utc", text, files, { offset })];
 }

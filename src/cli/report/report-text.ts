@@ -6,7 +6,8 @@ import { EXIT } from "../../client/exit-codes.js";
 import { networkNotes, seekNotes } from "../../client/explain-result.js";
 import { zoneOfLog } from "../../client/log-zone.js";
 import type { QueryClient, Snapshot } from "../../client/query-client.js";
-import { timesOf } from "../../client/time-range.js";
+import { rangeZoneNotes } from "../../client/search/time-zone-notes.js";
+import { rangeLacksZone, timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/front/sql.js";
 import { extentOf } from "../../job/extent.js";
 import { noteTexts } from "../../job/note.js";
@@ -42,6 +43,8 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
     if (o !== undefined) checkNotRead(o, snapshot.paths);
     const onNote = (note: string): void => printNotes([note], settings);
     const zoned = timesOf(settings, settings.tz === "log" ? await zoneOfLog(snapshot.peek, null, onNote) : undefined);
+    const zoneNotes = await rangeZoneNotes(snapshot, { ...zoned, rangeLacksZone: rangeLacksZone(settings) });
+    printNotes(noteTexts(zoneNotes), settings);
     const { timeZone: _, ...range } = zoned;
     const times = settings.tz === undefined && (form === "json" || form === "csv") ? range : zoned;
     return await buildReport(snapshot, {

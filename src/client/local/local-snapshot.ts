@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
 import { prestartHelper } from "../../executor/thread-program.js";
 import { CONTAINER_NAME } from "../../job/containers.js";
+import type { Note } from "../../job/note.js";
 import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { allComputedNames } from "../../planner/columns/computed-fields.js";
@@ -43,6 +44,11 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const files = options.inputs.map((name) => (name === STDIN ? spooled : name));
   const nameOfFile = (path: string): string =>
     path === spooled || path.startsWith(`${spooled}/`) ? STDIN + path.slice(spooled.length) : displayName(path);
+  const withInputNames = (note: Note): Note => ({
+    ...note,
+    text: note.text.replaceAll(spooled, STDIN),
+    files: note.files.map(nameOfFile),
+  });
   const missing = new MissingInputs(options.allowIncomplete ?? false);
   const onUnreadable = (error: unknown, path: string): void => {
     // An argument that names nothing is a mistake, and does not just make the result incomplete.
@@ -83,7 +89,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
         // The coverage is a share of all logs, also if the query has read only some of them.
         status: request.onlyFiles === undefined ? result.status : missing.complete(COMPLETE, logs),
         patterns: names,
-        notes: [...notes, ...result.notes],
+        notes: [...notes, ...result.notes.map(withInputNames)],
         leftOut: leftOut && { ...leftOut, first },
       });
     });

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openClient } from "../../../src/client/open-client.js";
-import { Processes, runClient } from "../../support/node-process.js";
+import { CLIENT_FILE, Processes, runClient, runPiped } from "../../support/node-process.js";
 
 const processes = new Processes();
 afterAll(() => processes.close());
@@ -90,13 +90,24 @@ test.each([["old:tokyo.log"], [join(old, "tokyo.log")]])(
   },
 );
 
-test.each(["why", "patterns"])("%s names the zone of its range", async (command) => {
+test.each([
+  ["why", "--since"],
+  ["why", "--from"],
+  ["patterns", "--since"],
+  ["report", "--since"],
+])("%s %s names the zone of its range", async (command, flag) => {
   for (const input of ["old:tokyo.log", join(old, "tokyo.log")]) {
     const run = (...flags: readonly string[]) =>
-      runClient([command, input, "--since", "2026-03-02 09:30", ...flags], { LOGMR_NODE: node });
-    expect((await run()).stderr, input).toContain("pass --tz log");
+      runClient([command, input, flag, "2026-03-02 09:30", ...flags], { LOGMR_NODE: node });
+    expect((await run()).stderr.match(/pass --tz log/g), input).toHaveLength(1);
     expect(await run("--tz", "log"), input).toMatchObject({ code: 0, stderr: expect.not.stringContaining("--tz") });
   }
+});
+
+test("A note calls standard input by its argument", async () => {
+  const words = ["search", "GET", "--since", "2026-03-02 09:30"];
+  const { stderr } = await runPiped(CLIENT_FILE, join(old, "tokyo.log"), words);
+  expect(stderr).toContain("the timestamps in - are at +09:00");
 });
 
 test.each([
