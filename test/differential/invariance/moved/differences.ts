@@ -66,12 +66,12 @@ function differenceOfRows(expected: readonly Row[], found: readonly Row[]): stri
 const OWN_TIME =
   /^(?:(?:[^\s"=]+ +){0,2}\[?|.*\b(?:time|timestamp|ts)"?[:=] ?"?)\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d/;
 
-/** Each expected record with its own timestamp must be a row again, with the same time and level. */
-function differenceOfDated(expected: readonly Row[], found: readonly Row[]): string | undefined {
+/** Each expected record with its own timestamp must be a row again, with the same time and level. One without a level may count as unparsed. */
+function differenceOfDated(expected: readonly Row[], { rows: found, notes }: Result): string | undefined {
+  const mustBeRow = ({ _raw, _time, _level }: Row): boolean =>
+    _time !== null && OWN_TIME.test(String(_raw)) && (_level !== null || !notes.includes("unparsed-lines"));
   let next = 0;
-  for (const { _raw, _time, _level } of expected.filter(
-    (row) => row._time !== null && OWN_TIME.test(String(row._raw)),
-  )) {
+  for (const { _raw, _time, _level } of expected.filter(mustBeRow)) {
     next = found.findIndex((row, index) => index >= next && row._time === _time && row._level === _level) + 1;
     if (next === 0)
       return `no row has the time ${_time} and the level ${_level} of ${JSON.stringify(_raw)}`.slice(0, 300);
@@ -84,7 +84,7 @@ const exceptionsOf = ({ rows }: Result): string => rows.flatMap((row) => row._ex
 export function differenceOf(expected: Answer, found: Answer): Difference | undefined {
   if (typeof found === "string" || typeof expected === "string")
     return found === expected ? undefined : { text: JSON.stringify(found).slice(0, 300), limit: undefined };
-  const ofDated = differenceOfDated(expected.rows, found.rows);
+  const ofDated = differenceOfDated(expected.rows, found);
   if (ofDated !== undefined) return { text: ofDated, limit: undefined, isDecided: true };
   const gained = found.notes.filter((code) => !expected.notes.includes(code));
   const lost = expected.notes.filter((code) => !found.notes.includes(code));
