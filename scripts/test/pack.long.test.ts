@@ -76,6 +76,8 @@ async function expectToWork(folder: string, node: string): Promise<void> {
   const readme = readFileSync(join(folder, "node_modules/logmr/README.md"), "utf8");
   const programs = stepsOf("README.md", readme).filter(({ command }) => command.includes("import "));
   expect(programs.length).toBeGreaterThan(0);
+  const demo = spawnSync(bin("logmr"), ["demo", "--until", "2026-03-10T14:20:00Z"], { cwd: folder, env });
+  expect(demo.status, String(demo.stderr)).toBe(0);
   for (const { command, output } of programs) {
     const { status, stdout, stderr } = spawnSync("bash", ["-c", command], { cwd: folder, encoding: "utf8", env });
     expect({ code: status, out: stdout.trimEnd(), err: stderr }).toEqual({
