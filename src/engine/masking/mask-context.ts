@@ -51,8 +51,9 @@ function blockStart(read: ReadRange, offset: number, end: number): number {
   for (let reach = LEAD_BYTES; ; reach = Math.min(4 * reach, MAX_BLOCK_BYTES)) {
     const from = Math.max(0, offset - reach);
     const text = read(from, offset);
-    for (let at = text.lastIndexOf(NEWLINE, -2); at >= 0; at = at === 0 ? -1 : text.lastIndexOf(NEWLINE, at - 1))
-      if (!CONTINUES.has(text[at + 1] ?? NEWLINE)) return from + at + 1;
+    // The missing part of a kept log reads as newlines, so a native search for each of them would be slow.
+    for (let at = text.length - 1; at > 0; at -= 1)
+      if (text[at] !== NEWLINE && text[at - 1] === NEWLINE && !CONTINUES.has(text[at] ?? NEWLINE)) return from + at;
     if (from === 0) return 0;
     if (reach === MAX_BLOCK_BYTES) return offset;
   }

@@ -40,13 +40,13 @@ function problemsOfLine(format: Format, line: Uint8Array): readonly string[] {
   const searchesLevel = format.derivations.some(({ kind }) => kind === "level-within");
   const problems = {
     partial: !parsed.isWhole || parsed.malformed > 0,
-    [`no time ${shapeOf(look.start)}`]: typeof parsed.values.get(RECORD_TIME) !== "bigint",
     "no level": level === "" && look.mayBeProblem,
     "two levels": searchesLevel && hasSecondLevel({ level, header: headerOf(line), message }),
     "message code": hasMessageCode(line),
     request: format.isPlain === true && hasBareRequest(line),
   };
-  return Object.keys(problems).filter((problem) => problems[problem]);
+  const found = Object.entries(problems).flatMap(([problem, isFound]) => (isFound ? problem : []));
+  return typeof parsed.values.get(RECORD_TIME) === "bigint" ? found : [...found, `no time ${shapeOf(look.start)}`];
 }
 
 /**

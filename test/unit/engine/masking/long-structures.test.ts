@@ -11,6 +11,7 @@ test.each([
   ["a table of mysql", "+---+---+\n| id | password |\n+---+---+\n", "| 7 | hidden-value |\n", "+---+---+"],
   ["a table of DuckDB", "┌───┬───┐\n│ id │ password │\n├───┼───┤\n", "│7│hidden-value│\n", "└───┴───┘"],
   ["a block of YAML", "secret_key: |\n", "    the hidden-value\n", "port: 1"],
+  ["a block of YAML with empty lines", "secret_key: |\n", "  hidden-value\n\n\n\n\n\n", "port: 1"],
   ["an object", '{"credentials": {\n', '  "a": "hidden-value",\n', "}}"],
 ])("%s of 600 KB is masked to its end", (_, header, row, footer) => {
   const log = Buffer.from(`INFO result:\n${header}${row.repeat(ROWS)}${footer}\nINFO shown-value\n`);
