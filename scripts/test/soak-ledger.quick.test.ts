@@ -290,6 +290,17 @@ test.each<[string, Partial<Notification>[], string[]]>([
 });
 
 test.each([
+  [1, ["missed alert", "false alert"]],
+  [2, []],
+])("With a spacing of %i, a tick 49 s after an incident has the findings %j", (spacing, kinds) => {
+  const alerts = new AlertLedger(spacing);
+  alerts.incidents.push({ rule: "disk", node: "bert", timeMs: at(1) });
+  const time = new Date(at(50)).toISOString();
+  alerts.notifications.push({ id: "a", rule: "disk", state: "firing", time, value: 1, atMs: at(51) });
+  expect(kindsOf(alerts.judge())).toEqual(kinds);
+});
+
+test.each([
   ['pods on edge: the "pods" logs of edge were skipped, because it did not list its files within 30 s', ["edge"]],
   ["app:**, because edge did not list its files within 30 s", ["edge"]],
   ["app:**, because edge has logs that changed: app:a.log", ["edge"]],

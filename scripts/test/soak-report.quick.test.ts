@@ -203,7 +203,7 @@ test.each([3, 17, 90])(
   },
 );
 
-const SMALL = { nodes: MIN_NODES, linesPerSecond: 40, searchesPerMinute: 38 };
+const SMALL = { nodes: MIN_NODES, linesPerSecond: 40, searchesPerMinute: 38, spacing: 1 };
 
 test.each([3, 20, 90])("A plan of %i minutes for a small cluster keeps every fault, on its own nodes", (minutes) => {
   for (let seed = 0; seed < 20; seed += 1) {

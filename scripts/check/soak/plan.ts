@@ -15,10 +15,12 @@ export interface Scale {
   /** Per full node, without nginx's and the noise. */
   readonly linesPerSecond: number;
   readonly searchesPerMinute: number;
+  /** Multiplies the intervals of rules, incidents, jobs, dashboard refreshes and `doctor`. */
+  readonly spacing: number;
 }
 
 /** At this rate, 90 minutes have over 3,000 searches outside bucket outages. */
-export const DEFAULT_SCALE: Scale = { nodes: NODE_NAMES.length, linesPerSecond: 80, searchesPerMinute: 41 };
+export const DEFAULT_SCALE: Scale = { nodes: NODE_NAMES.length, linesPerSecond: 80, searchesPerMinute: 41, spacing: 1 };
 
 /** A blocked port is between two nodes, neither of which is {@link STEADY_NODE}. */
 export const MIN_NODES = 3;
@@ -101,6 +103,8 @@ export interface Plan {
   readonly cacheBytes: number;
   readonly rotateEveryMs: number;
   readonly searchEveryMs: number;
+  /** See {@link Scale}. */
+  readonly spacing: number;
   readonly faults: readonly Disturbance[];
 }
 
@@ -176,6 +180,7 @@ export function planOf(minutes: number, seed: number, scale = DEFAULT_SCALE): Pl
     cacheBytes: 64 * 2 ** 20,
     rotateEveryMs: 36_000,
     searchEveryMs: MINUTE_MS / scale.searchesPerMinute,
+    spacing: scale.spacing,
     faults: all,
   };
 }

@@ -44,7 +44,7 @@ export interface Attempt {
 export class Recorder {
   readonly ledger: Ledger;
   readonly tail = new TailLedger();
-  readonly alerts = new AlertLedger();
+  readonly alerts: AlertLedger;
   readonly doctor: DoctorLedger;
   readonly attempts: Attempt[] = [];
   readonly findings: Finding[] = [];
@@ -57,7 +57,8 @@ export class Recorder {
   readonly #directory: string;
   readonly #print: (line: string) => void;
 
-  constructor(directory: string, { nodes, retentionMs }: Plan, print: (line: string) => void) {
+  constructor(directory: string, { nodes, retentionMs, spacing }: Plan, print: (line: string) => void) {
+    this.alerts = new AlertLedger(spacing);
     this.#directory = directory;
     this.#print = print;
     this.ledger = new Ledger(retentionMs);

@@ -72,6 +72,7 @@ export function scaleFigures(outcome: Outcome): Figures {
     ["zones of the nodes", ZONES.join(", ")],
     ["application lines per second and full node", `${fullLoad.linesPerSecond}`],
     ["searches per minute", `${Math.round(MINUTE_MS / searchEveryMs)}`],
+    ["spacing of rules and other requests", `${outcome.plan.spacing}`],
     [
       `machine busy in the first ${FIRST_MINUTES} minutes, outside overloads`,
       Number.isNaN(busyShare) ? "not sampled" : `${(100 * busyShare).toFixed(1)}% of ${cores} cores`,

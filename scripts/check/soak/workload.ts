@@ -31,8 +31,8 @@ import {
 } from "./requests.js";
 import type { Traffic } from "./traffic.js";
 
-/** The intervals between requests, as multiples of that between searches. */
-const SPACING = { search: 1, job: 3.3, dashboard: 10.5, exceptions: 13.7 };
+/** The intervals between requests, as multiples of that between searches. The plan's spacing multiplies all but the first. */
+const INTERVALS = { search: 1, job: 3.3, dashboard: 10.5, exceptions: 13.7 };
 const EVERY_MS = { incident: 13_000, request: 200, doctor: 7_000 };
 /** How long the last lines and notifications may take to arrive. */
 const DRAIN_MS = 120_000;
@@ -107,7 +107,10 @@ export class Workload {
     this.#repeat("job", firstMs, drawJob);
     this.#repeat("dashboard", firstMs, (context) => refreshDashboard(context, ui));
     this.#repeat("exceptions", firstMs, drawExceptionJob);
-    this.every(EVERY_MS.doctor, async (turn) => this.#load === plan.fullLoad && this.#runDoctor(fleet.addresses(turn)));
+    this.every(
+      plan.spacing * EVERY_MS.doctor,
+      async (turn) => this.#load === plan.fullLoad && this.#runDoctor(fleet.addresses(turn)),
+    );
   }
 
   /** Call it once no node runs the previous release. */
@@ -128,10 +131,10 @@ export class Workload {
   }
 
   async #setLoad(load: Load): Promise<void> {
-    const { fleet, traffic, recorder, processes } = this.#parts;
+    const { plan, fleet, traffic, recorder, processes } = this.#parts;
     while (recorder.alerts.hasOverdue(Date.now())) await sleep(200);
     const file = join(processes.directory, "rules.yaml");
-    writeFileSync(file, rulesFile(this.#webhook, load.ruleSources));
+    writeFileSync(file, rulesFile(this.#webhook, load.ruleSources, plan.spacing));
     await logmr("alerts", "apply", file, "--node", fleet.addresses(0));
     this.#load = load;
     traffic.write(load);
@@ -190,10 +193,10 @@ export class Workload {
     for (const gap of this.#tail?.gaps.splice(0) ?? []) this.#parts.recorder.tail.gap(gap, Date.now());
   }
 
-  #repeat(name: keyof typeof SPACING, firstMs: number, draw: (context: RequestContext) => Request): void {
+  #repeat(name: keyof typeof INTERVALS, firstMs: number, draw: (context: RequestContext) => Request): void {
     const { plan, fleet, traffic, recorder, client } = this.#parts;
     const kind = name === "exceptions" ? "job" : name;
-    const intervalMs = SPACING[name] * plan.searchEveryMs;
+    const intervalMs = INTERVALS[name] * plan.searchEveryMs * (name === "search" ? 1 : plan.spacing);
     let open = 0;
     this.#thinned("query", intervalMs, async (turn) => {
       if (name === "exceptions" && this.#load !== plan.fullLoad) return;
@@ -234,7 +237,7 @@ export class Workload {
     this.#webhook = `http://${SERVICE_HOST}:${(webhook.address() as AddressInfo).port}/${WEBHOOK_PATH}`;
     await this.#setLoad(plan.lightLoad);
     const random = new RandomStream(plan.seed, "incidents");
-    this.every(EVERY_MS.incident, async (turn) => {
+    this.every(plan.spacing * EVERY_MS.incident, async (turn) => {
       const [rule = "", node] = [RULES[turn % RULES.length], random.pick(plan.nodes)];
       const timeMs = await traffic.request(node, rule);
       recorder.alerts.incidents.push({ rule, node, timeMs });
