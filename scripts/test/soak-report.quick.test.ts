@@ -238,6 +238,7 @@ test("The report states the load, and how busy the cores were in the first ten m
     "Asia/Kolkata, America/New_York",
     "40",
     "38",
+    "1",
     "55.0% of 2 cores",
   ]);
   expect(valuesOf({ samples: [] }).at(-1)).toBe("not sampled");
