@@ -2,7 +2,7 @@
  * Runs all features on real nodes, through an upgrade, faults and a rollback. A ledger of the written lines judges every answer.
  * Exits with code 1 if a target is missed. Needs Linux, nginx, logrotate, SeaweedFS's `weed` and the previous release.
  *
- *     npm run tool -- soak --minutes 90 --seed 1 --nodes 3 --spacing 2
+ *     npm run tool -- soak --minutes 90 --seed 1 --nodes 3 --spacing 6
  *     npm run tool -- soak --minutes 20 --overload current
  */
 
