@@ -7,7 +7,7 @@ import { isContainerLog, MAX_PART_GAP_BYTES, splitRecordsIn } from "./hidden-tex
 /** Returns a range of a log, or less at its end. The bytes are valid until the next call. */
 export type ReadRange = (start: number, end: number) => Buffer;
 
-/** The context before a part. Only a private key needs the larger one. */
+/** The context before a part. Only a private key needs the larger one, which it may also need after the part. */
 const LEAD_BYTES = 8 * 1024;
 export const KEY_LEAD_BYTES = 64 * 1024;
 const TRAIL_BYTES = 1024;
@@ -26,6 +26,8 @@ const STEP_BYTES = 4096;
 const HEADER_BYTES = 256;
 const NEWLINE = 0x0a;
 const QUOTE = 0x22;
+/** The end of `PRIVATE KEY` is faster to find, because its first letter is rare. */
+const KEY_NAME = "VATE KEY";
 
 function lineStart(read: ReadRange, offset: number): number {
   const limit = Math.max(0, offset - MAX_LINE_BYTES);
@@ -52,7 +54,9 @@ function blockStart(read: ReadRange, offset: number, end: number): number {
     const from = Math.max(0, offset - reach);
     const text = read(from, offset);
     // The missing part of a kept log reads as newlines, so a native search for each of them would be slow.
-    for (let at = text.length - 1; at > 0; at -= 1)
+    const previous = (at: number): number =>
+      text[at - 1] === NEWLINE ? at - 1 : text.lastIndexOf(NEWLINE, at - 1) + 1;
+    for (let at = text.length - 1; at > 0; at = previous(at))
       if (text[at] !== NEWLINE && text[at - 1] === NEWLINE && !CONTINUES.has(text[at] ?? NEWLINE)) return from + at;
     if (from === 0) return 0;
     if (reach === MAX_BLOCK_BYTES) return offset;
@@ -96,8 +100,7 @@ function splitEnd(read: ReadRange, floor: number, offset: number): number {
 /** `isCsv` adds the reach of a quoted value that has line breaks. The context may end beyond the log. */
 export function contextOf(read: ReadRange, part: ByteRange, isCsv: boolean): ByteRange {
   const before = read(Math.max(0, part.start - KEY_LEAD_BYTES), part.start);
-  // The end of `PRIVATE KEY` is faster to find, because its first letter is rare.
-  const isFar = before.includes("VATE KEY") || (isCsv && before.includes(QUOTE));
+  const isFar = before.includes(KEY_NAME) || (isCsv && before.includes(QUOTE));
   let start = lineStart(read, Math.max(0, part.start - (isFar ? KEY_LEAD_BYTES : LEAD_BYTES)));
   if (start > 0) start = blockStart(read, start, part.start);
   const startsInContainer = isContainerLog(read(start, start + HEADER_BYTES));
@@ -106,6 +109,8 @@ export function contextOf(read: ReadRange, part: ByteRange, isCsv: boolean): Byt
   const mayBeQuoted = isCsv && text.includes(QUOTE, -MAX_CSV_RECORD_BYTES);
   const lastLine = text.lastIndexOf(NEWLINE, -2) + 1;
   const isContainer = startsInContainer || isContainerLog(text.subarray(lastLine, lastLine + HEADER_BYTES));
-  const end = lineEnd(read, start + text.length + (mayBeQuoted ? MAX_CSV_RECORD_BYTES : TRAIL_BYTES));
+  const textEnd = start + text.length;
+  const keyBytes = read(textEnd, textEnd + KEY_LEAD_BYTES).indexOf(KEY_NAME);
+  const end = lineEnd(read, textEnd + Math.max(keyBytes, mayBeQuoted ? MAX_CSV_RECORD_BYTES : TRAIL_BYTES));
   return { start, end: isContainer ? splitEnd(read, start, end) : end };
 }

@@ -6,13 +6,11 @@
 import type { ScanMask } from "../../job/masks.js";
 import type { ByteReader } from "../byte-reader.js";
 import { columnLayoutOf } from "./column-layout.js";
-import { contextOf, MAX_LEAD_BYTES, USUAL_LEAD_BYTES } from "./mask-context.js";
+import { contextOf, KEY_LEAD_BYTES, MAX_LEAD_BYTES, USUAL_LEAD_BYTES } from "./mask-context.js";
 import { formatAfter, formatAt, maskedView } from "./mask-lines.js";
 
 /** A block and its copies fit in the CPU's cache. */
 const BLOCK_BYTES = 256 * 1024;
-/** A block is read together with its usual context. */
-const READ_AHEAD_BYTES = 8 * 1024;
 
 /** The latest bytes of a file. While blocks are masked in order, each byte is read once, as a stream requires. */
 class RawWindow {
@@ -103,7 +101,8 @@ class MaskedReader implements ByteReader {
     };
     const end = start + BLOCK_BYTES;
     raw.neededFrom = Math.max(0, start - (isStream ? MAX_LEAD_BYTES : this.#leadBytes));
-    read(Math.max(0, start - USUAL_LEAD_BYTES), end + READ_AHEAD_BYTES);
+    // A block is read together with its usual context.
+    read(Math.max(0, start - USUAL_LEAD_BYTES), end + KEY_LEAD_BYTES);
     const layout = this.format === undefined ? undefined : columnLayoutOf(formatAt(this.format, start), this.mask);
     const context = contextOf(read, { start, end }, layout?.isCsv === true);
     const text = read(context.start, context.end);

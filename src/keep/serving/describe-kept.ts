@@ -105,19 +105,19 @@ async function neededFrames(
   // An encoded text can only be read as a whole.
   if (format.encoding !== undefined || !maySkip("time-summary")) return frames;
   const needed = frames.filter((_, index) => overlaps(timesAt(frames, index, format), extent));
-  const read = masksOf(requested) === undefined ? needed : withMaskContext(frames, new Set(needed));
+  const read = masksOf(requested) === undefined ? needed : withMaskContext(frames, needed);
   countSkipped("time-summary", bytesOfFrames(frames) - bytesOfFrames(read));
   return read;
 }
 
-/** Adds the frames before the needed ones. Without the header of a private key, a mask would not recognize its body. */
-function withMaskContext(frames: readonly KeptFrame[], needed: ReadonlySet<KeptFrame>): readonly KeptFrame[] {
-  let nextOffset = Number.POSITIVE_INFINITY;
-  const reversed = frames.toReversed().filter((frame) => {
-    if (needed.has(frame)) nextOffset = frame.offset;
-    return frame.offset + frame.bytes > nextOffset - KEY_LEAD_BYTES;
+/** Adds the frames around the needed ones. Without the header or the footer of a private key, a mask would not recognize its body. */
+function withMaskContext(frames: readonly KeptFrame[], needed: readonly KeptFrame[]): readonly KeptFrame[] {
+  const parts = coverageOf(needed);
+  let index = 0;
+  return frames.filter(({ offset, bytes }) => {
+    while (offset >= (parts[index]?.end ?? Number.POSITIVE_INFINITY) + KEY_LEAD_BYTES) index += 1;
+    return offset + bytes > (parts[index]?.start ?? Number.POSITIVE_INFINITY) - KEY_LEAD_BYTES;
   });
-  return reversed.reverse();
 }
 
 /** A search dates a record without a timestamp by the one before it, so the bounds reach back to the previous frame. */

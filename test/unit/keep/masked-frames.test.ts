@@ -18,8 +18,9 @@ import { removeDirectory, temporaryDirectory } from "../../support/directories.j
 const START_MS = Date.UTC(2026, 2, 2);
 const BODY = `MII${"Aa".repeat(30)}x`;
 const KEY_HEADER = `${"-".repeat(5)}BEGIN PRIVATE KEY${"-".repeat(5)}`;
+const FILLER = "filler\n".repeat(10_000);
 /** One frame per second. */
-const TEXTS = ["old\n", "filler\n".repeat(10_000), `${KEY_HEADER}\n`, `${BODY}\n`, `${BODY}\n`];
+const TEXTS = ["old\n", FILLER, `${KEY_HEADER}\n`, `${BODY}\n`, `${BODY}\n`, FILLER, "new\n"];
 const offsetOf = (frame: number): number => TEXTS.slice(0, frame).join("").length;
 const MASKED = withMasks(undefined, { requested: parseMask("secrets") });
 
@@ -54,23 +55,31 @@ beforeAll(async () => {
   await archive.load();
 });
 
-/** Returns what a query for the time of the last frame reads. */
-async function lastFrameVersion(format?: string) {
-  const request = { source: "web", glob: "**", detail: "versions", format, extent: { sinceMs: START_MS + 4000 } };
+/** Returns what a query for a time range reads. */
+async function versionOf(extent, format?: string) {
+  const request = { source: "web", glob: "**", detail: "versions", format, extent };
   const { streams } = selectStreams(archive.set, { request, excludes: () => false });
   const [file] = await describeKept(streams, request, { needsColumns: false });
   return parseGeneration(file.generation);
 }
 
+const recentVersion = (format?: string) => versionOf({ sinceMs: START_MS + 4000 }, format);
+
 test("A masked query also selects the frames that may have the header of a private key, and no earlier ones", async () => {
   const end = offsetOf(TEXTS.length);
-  expect((await lastFrameVersion()).ranges).toEqual([{ start: offsetOf(4), end }]);
-  expect((await lastFrameVersion(MASKED)).ranges).toEqual([{ start: offsetOf(1), end }]);
+  expect((await recentVersion()).ranges).toEqual([{ start: offsetOf(4), end }]);
+  expect((await recentVersion(MASKED)).ranges).toEqual([{ start: offsetOf(1), end }]);
+});
+
+test("A masked query also selects the frames that may have the footer of a private key, and no later ones", async () => {
+  const firstFrame = { untilMs: START_MS + 1000 };
+  expect((await versionOf(firstFrame)).ranges).toEqual([{ start: 0, end: offsetOf(2) }]);
+  expect((await versionOf(firstFrame, MASKED)).ranges).toEqual([{ start: 0, end: offsetOf(6) }]);
 });
 
 test("The body of a private key is masked if its header is outside the time range", async () => {
   const scanSize = offsetOf(TEXTS.length);
-  const { locator } = openKept(archive, await lastFrameVersion(MASKED), { scanSize });
+  const { locator } = openKept(archive, await recentVersion(MASKED), { scanSize });
   const frames = new FrameReader(locator, "app.log");
   const { read } = maskedReader(frames, { mask: { layers: ["secrets"] }, format: "plain", scanSize });
   const text = Buffer.from(readRange(read, offsetOf(4), BODY.length)).toString();

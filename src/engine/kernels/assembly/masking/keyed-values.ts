@@ -18,7 +18,7 @@ import { maskNextWord } from "./labeled-words";
 import { enclosingStrings } from "./line-counts";
 import { maskNested, maskScalar, structureStart } from "./nested-values";
 import { maskTables } from "./printed-tables";
-import { maskPrivateKey } from "./private-keys";
+import { maskKeyRemainder, maskPrivateKey } from "./private-keys";
 import { classOfWord, LITERAL, MaskSettings, NAMED_KEYS, nextState, ROOT, SCHEME, SECRETS, stateValue } from "./settings";
 import { classOfSibling } from "./sibling-names";
 import { followsPasswordClause, maskInsertedValues, maskPasswordLiteral } from "./sql-statements";
@@ -294,6 +294,7 @@ function maskCandidate(settings: MaskSettings, at: usize): usize {
   if (byte == AT) maskUrlCredentials(settings, at);
   else if (byte == DASH) {
     if (hasWord(at - 4, "-----begin")) maskPrivateKey(at + 7);
+    else if (hasWord(at - 4, "-----end")) maskKeyRemainder(at - 4);
   } else if (byte == APOSTROPHE && before == SPACE) {
     if (classOfEnding(settings.keys, at - 1) == STRONG) return maskPair(settings, at - 1);
     if (followsPasswordClause(at)) fill(at + 1, quotedEnd(at), STAR);

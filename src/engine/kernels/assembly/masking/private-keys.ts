@@ -2,7 +2,7 @@
 
 import { DASH, EQUALS, isDigit, isLetter, isLower, isUpper, NEWLINE, PLUS, RETURN, SPACE, STAR } from "../ascii";
 import { byteAt, hasWord, isBase64 } from "./characters";
-import { endsLine, fill, textEnd } from "./decoded-text";
+import { endsLine, fill, textEnd, textStart } from "./decoded-text";
 
 /** A key of 4096 bits has 52 lines, and a journal adds about 1 KiB to each. */
 const MAX_PEM_BYTES: usize = 60 * 1024;
@@ -45,11 +45,18 @@ function precedesEnd(start: usize): bool {
   return false;
 }
 
+/** Returns the position of `PRIVATE KEY` in a label, or 0. */
+function findKeyName(label: usize): usize {
+  for (let at = label; at < label + MAX_LABEL_BYTES && byteAt(at) != DASH; at++) {
+    if (hasWord(at, "private key") || hasWord(at, "private+key")) return at;
+  }
+  return 0;
+}
+
 /** `label` follows `-----BEGIN `. The short last line is in the same place as the previous one, and completes its groups of four. */
 export function maskPrivateKey(label: usize): void {
-  let at = label;
-  while (at < label + MAX_LABEL_BYTES && !hasWord(at, "private key") && !hasWord(at, "private+key")) at++;
-  if (at == label + MAX_LABEL_BYTES) return;
+  let at = findKeyName(label);
+  if (at == 0) return;
   while (isLetter(byteAt(at)) || byteAt(at) == SPACE || byteAt(at) == PLUS) at++;
   while (byteAt(at) == DASH) at++;
   let fullStart: usize = 0;
@@ -87,5 +94,21 @@ export function maskPrivateKey(label: usize): void {
     }
     fill(start, at, STAR);
     isAdjacent = isFull;
+  }
+}
+
+/** Masks the lines before the `-----END` at `marker`. The key's first lines may have been rotated away, or expired from a kept log. */
+export function maskKeyRemainder(marker: usize): void {
+  if (findKeyName(marker + 9) == 0) return;
+  const floor = marker - min(marker - textStart, MAX_PEM_BYTES);
+  for (let at = marker, next = marker; at > floor && next - at < MAX_END_DISTANCE_BYTES && !hasWord(at - 5, "-----"); ) {
+    const end = at;
+    while (at > floor && byteAt(at - 1) == EQUALS) at--;
+    while (at > floor && isBase64(byteAt(at - 1)) && byteAt(at - 1) != EQUALS) at--;
+    const isLastLine = at < end && marker - end <= 2 && byteAt(marker - 1) == NEWLINE && (at == textStart || byteAt(at - 1) == NEWLINE);
+    if (isLastLine || (end - at >= MIN_FULL_BYTES && isEncoded(at, end))) {
+      fill(at, end, STAR);
+      next = at;
+    } else if (at == end) at--;
   }
 }
