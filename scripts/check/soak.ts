@@ -2,7 +2,7 @@
  * Runs all features on real nodes, through an upgrade, faults and a rollback. A ledger of the written lines judges every answer.
  * Exits with code 1 if a target is missed. Needs Linux, nginx, logrotate, SeaweedFS's `weed` and the previous release.
  *
- *     npm run tool -- soak --minutes 90 --seed 1 --nodes 3 --spacing 6
+ *     npm run tool -- soak --minutes 90 --seed 1 --nodes 3 --lines 10 --rate 24 --spacing 6
  *     npm run tool -- soak --minutes 20 --overload current
  */
 
@@ -36,14 +36,15 @@ const HELP = `Usage: npm run tool -- soak [options]
   --nodes N        full nodes, from ${MIN_NODES} to ${NODE_NAMES.length}, in addition to a restricted one (default ${DEFAULT_SCALE.nodes})
   --lines N        application lines per second on each full node (default ${DEFAULT_SCALE.linesPerSecond})
   --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${DEFAULT_SCALE.searchesPerMinute})
-  --spacing N      multiplies the intervals of rules, incidents, jobs, dashboard refreshes and doctor (default ${DEFAULT_SCALE.spacing})
+  --spacing N      multiplies the windows of rules, and the intervals of rules, incidents, jobs, dashboard refreshes
+                   and doctor (default ${DEFAULT_SCALE.spacing})
   --released DIR   a built checkout of the previous release (default: $LOGMR_PREVIOUS_RELEASE)
   --overload WHICH instead of an upgrade and faults, give the nodes half of the CPU time that they need for --minutes;
                    they run the current or the previous release
 
 The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
 The report is updated every minute, except with --overload. It shows how busy the cores were in the first ten minutes.
-If that exceeds 60%, lower --nodes or raise --spacing. The number of lines matters little.
+If that exceeds 60%, lower --nodes or raise --spacing. --lines has little effect on CPU usage.
 `;
 
 /** Runs this program again in namespaces, and exits. If they are unavailable, returns a plan for loopback. */

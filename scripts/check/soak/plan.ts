@@ -15,7 +15,7 @@ export interface Scale {
   /** Per full node, without nginx's and the noise. */
   readonly linesPerSecond: number;
   readonly searchesPerMinute: number;
-  /** Multiplies the intervals of rules, incidents, jobs, dashboard refreshes and `doctor`. */
+  /** Multiplies the windows of rules, and the intervals of rules, incidents, jobs, dashboard refreshes and `doctor`. */
   readonly spacing: number;
 }
 

@@ -34,7 +34,7 @@ import type { Traffic } from "./traffic.js";
 /** The intervals between requests, as multiples of that between searches. The plan's spacing multiplies all but the first. */
 const INTERVALS = { search: 1, job: 3.3, dashboard: 10.5, exceptions: 13.7 };
 const EVERY_MS = { incident: 13_000, request: 200, doctor: 7_000 };
-/** How long the last lines and notifications may take to arrive. */
+/** How long the last lines and notifications may take to arrive, in addition to the interval of incidents. */
 const DRAIN_MS = 120_000;
 /** Requests may pile up throughout the longest fault. */
 const MAX_BACKLOG_MS = 60_000 + MAX_SEARCH_MS;
@@ -161,13 +161,13 @@ export class Workload {
 
   /** Waits for the running requests, and then judges the tail, the alerts and `doctor`. */
   async finish(): Promise<void> {
-    const { traffic, recorder } = this.#parts;
+    const { traffic, recorder, plan } = this.#parts;
     for (const timer of this.#timers) clearInterval(timer);
     await Promise.all(this.#running);
     traffic.stop();
     await traffic.settle();
     const judge = (): ReturnType<Recorder["tail"]["judge"]> => [...recorder.tail.judge(), ...recorder.alerts.judge()];
-    const endMs = Date.now() + DRAIN_MS;
+    const endMs = Date.now() + DRAIN_MS + plan.spacing * EVERY_MS.incident;
     do {
       await sleep(2_000);
       this.#collectGaps();
