@@ -25,15 +25,26 @@ const WRITERS = [
   ["lines that end in CRLF", (line) => `${line}\r\n`],
   ["a log's header", (line) => `2026-03-02 10:15:00 INFO ${line}\n`],
   ["a pod's log", (line) => `2026-03-02T10:15:00.000000000Z stdout F ${line}\n`],
+  ["lines with a long header", (line) => `${"pod: web ".repeat(110)}${line}\n`],
   ["logfmt", (line) => `level=info msg=${line}\n`],
   ["JSON", (line) => `{"log":"${line}\\n","stream":"stdout"}\n`],
 ];
 
 test.each(WRITERS)("The full lines of a key without its header are masked in %s", (_, write) => {
   for (const width of [64, 70, 76]) {
-    const logOf = (body) => [...body, footerOf("RSA PRIVATE KEY"), "started"].map(write).join("");
-    expect(masked(logOf(bodyOf(width)))).toBe(logOf(bodyOf(width).map(stars)));
+    const logOf = (body) => [...body, "Aw==", footerOf("RSA PRIVATE KEY"), "started"].map(write).join("");
+    // The short line is masked only if it has no header.
+    const withoutShortLine = (log) => log.replace(/^\*{4}(?=\r?$)/m, "Aw==");
+    expect(withoutShortLine(masked(logOf(bodyOf(width))))).toBe(logOf(bodyOf(width).map(stars)));
   }
+});
+
+test("A label may have a hyphen", () => {
+  const footer = footerOf("RSA-PSS PRIVATE KEY");
+  const [body, hidden] = [bodyOf(64), bodyOf(64).map(stars)];
+  expect(masked([...body, footer].join("\n"))).toBe([...hidden, footer].join("\n"));
+  const header = footer.replace("END", "BEGIN");
+  expect(masked([header, ...body].join("\n"))).toBe([header, ...hidden].join("\n"));
 });
 
 test.each(["\n", "\r\n"])("The short last line is masked before %j", (newline) => {
@@ -54,7 +65,7 @@ test.each([
   `${bodyOf(64).join("\n")}\n${footerOf("CERTIFICATE")}\n`,
   `${bodyOf(64).join("\n")}\n${footerOf("CERTIFICATE")}\n${footerOf("PRIVATE KEY")}\n`,
   `${bodyOf(64).join("\n")}\n${footerOf("CERTIFICATE")}\n${footerOf("PRIVATE KEY").replace("END", "BEGIN")}\n`,
-  `digest ${base64Of(1)}\n${"INFO request done\n".repeat(40)}ERROR no ${footerOf("PRIVATE KEY")} in server.pem\n`,
+  `digest ${base64Of(1)}\n${"INFO request done\n".repeat(240)}ERROR no ${footerOf("PRIVATE KEY")} in server.pem\n`,
   `state OK\n${footerOf("PRIVATE KEY")}\n`,
 ])("Other text before a footer stays readable: %#", (log) => {
   expect(masked(log)).toBe(log);

@@ -14,6 +14,8 @@ const MIN_ADJACENT_BYTES: usize = 16;
 const MAX_HEADER_LINES: u32 = 4;
 /** Less than the context after a block. */
 const MAX_END_DISTANCE_BYTES: usize = 512;
+/** The headers of two lines, and the other records between them, in a key without its start. */
+const MAX_LINE_GAP_BYTES: usize = 4096;
 
 /** Two in five characters of Base64 are capitals. Paths, names and digests have far fewer, or no lowercase letters. */
 function isEncoded(start: usize, end: usize): bool {
@@ -47,7 +49,7 @@ function precedesEnd(start: usize): bool {
 
 /** Returns the position of `PRIVATE KEY` in a label, or 0. */
 function findKeyName(label: usize): usize {
-  for (let at = label; at < label + MAX_LABEL_BYTES && byteAt(at) != DASH; at++) {
+  for (let at = label; at < label + MAX_LABEL_BYTES && !hasWord(at, "--"); at++) {
     if (hasWord(at, "private key") || hasWord(at, "private+key")) return at;
   }
   return 0;
@@ -101,7 +103,7 @@ export function maskPrivateKey(label: usize): void {
 export function maskKeyRemainder(marker: usize): void {
   if (findKeyName(marker + 9) == 0) return;
   const floor = marker - min(marker - textStart, MAX_PEM_BYTES);
-  for (let at = marker, next = marker; at > floor && next - at < MAX_END_DISTANCE_BYTES && !hasWord(at - 5, "-----"); ) {
+  for (let at = marker, next = marker; at > floor && next - at < MAX_LINE_GAP_BYTES && !hasWord(at - 5, "-----"); ) {
     const end = at;
     while (at > floor && byteAt(at - 1) == EQUALS) at--;
     while (at > floor && isBase64(byteAt(at - 1)) && byteAt(at - 1) != EQUALS) at--;
