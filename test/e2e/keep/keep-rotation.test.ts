@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
 import { TailProcess } from "../../support/clusters/tail-cluster.js";
-import { until } from "../../support/polling.js";
+import { eventually, until } from "../../support/polling.js";
 
 const cluster = new KeepCluster();
 beforeAll(async () => void (await cluster.start("a", ["--keep", "web=7d", ...QUICKLY])));
@@ -18,13 +18,17 @@ function at(path: string): string {
   return join(cluster.logs("a"), path);
 }
 
-/** A busy machine can stall the node, which is a gap of its own. */
+/** A busy machine can stall the node, which is a gap of its own. The node also refuses a query until it has copied removed logs. */
 async function ask(
   glob: string,
   sql = "SELECT count(*) AS n",
   ...flags: readonly string[]
 ): Promise<{ rows: unknown; notes: string }> {
-  const { code, stdout, stderr } = await cluster.run("a", ["query", sql, `web:${glob}`, "--output", "json", ...flags]);
+  const { code, stdout, stderr } = await eventually(async () => {
+    const seen = await cluster.run("a", ["query", sql, `web:${glob}`, "--output", "json", ...flags]);
+    const mustRetry = seen.code === 5 && seen.stderr.includes("is still being copied");
+    return { ...(!mustRetry && { found: seen }), seen };
+  });
   expect(code, stderr).toBe(0);
   return {
     rows: JSON.parse(stdout),
