@@ -8,6 +8,7 @@ import { coverageOf } from "../../src/console/explore/lines.js";
 import { noteOf } from "../../src/job/note.js";
 import { startConsole, startSecuredCluster } from "../support/console-process.js";
 import { Processes, runClient } from "../support/node-process.js";
+import { LONGEST_WAIT_MS } from "../support/polling.js";
 import { describeInChromium } from "./chromium.js";
 import { checkLooks } from "./console.js";
 
@@ -80,12 +81,14 @@ describeInChromium("Views for people on call", ({ visit }) => {
     });
     await page.reload();
     await expect
-      .poll(() => page.locator("main").textContent(), { timeout: 30_000 })
+      .poll(() => page.locator("main").textContent(), { timeout: LONGEST_WAIT_MS })
       .toMatch(
         new RegExp(
           `web-3 is not included. web-2 is down, and included up to .*${time.slice(11, 16)}.* Silence was not checked.`,
         ),
       );
+    // The page retries an incomplete result, and a request that is being forwarded would fail when the console stops.
+    await page.unrouteAll({ behavior: "wait" });
   });
 
   it("says that the cluster is busy, keeps the last result, and tries again", async () => {

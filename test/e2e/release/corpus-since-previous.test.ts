@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageRoot } from "../../../src/base/package-root.js";
 import { Processes, runClient } from "../../support/node-process.js";
+import { eventually } from "../../support/polling.js";
 import { freeListeners, nodeFile } from "../../support/spawn-node.js";
 import { type Input, KINDS, type Kind, readingOf, writeInputs } from "./since-previous/inputs.js";
 import { COMMANDS, type CommandName, differencesOf, outcomeOf, STACK_TRACE } from "./since-previous/outcomes.js";
@@ -111,6 +112,11 @@ describe.skipIf(RELEASED === undefined)("Since the previous release (needs LOGMR
       ]);
     });
     nodes = (await Promise.all(started)).map(({ grpc }) => grpc);
+    // A node samples every file for its first listing. On a busy machine, the previous client times out before that is done.
+    await eventually(async () => {
+      const { code, stderr } = await runClient(["sources", "--node", nodes[0]], {}, CLIENTS[0]);
+      return { found: code === 0 ? true : undefined, seen: stderr };
+    }, 240_000);
   });
   const inputsOf = (set: string) => inputs.filter(({ name }) => name.startsWith(`${set}/`));
 
