@@ -26,7 +26,7 @@ async function ask(
 ): Promise<{ rows: unknown; notes: string }> {
   const { code, stdout, stderr } = await eventually(async () => {
     const seen = await cluster.run("a", ["query", sql, `web:${glob}`, "--output", "json", ...flags]);
-    const mustRetry = seen.code === 5 && seen.stderr.includes("is still being copied");
+    const mustRetry = seen.code === 5 && seen.stderr.includes("it was removed, and is still being copied");
     return { ...(!mustRetry && { found: seen }), seen };
   });
   expect(code, stderr).toBe(0);

@@ -47,6 +47,18 @@ test("A label may have a hyphen", () => {
   expect(masked([header, ...body].join("\n"))).toBe([header, ...hidden].join("\n"));
 });
 
+test.each([
+  ["rules of dashes", "app: ----- tick -----\n"],
+  ["several records", "sshd[24200]: Connection closed by 192.0.2.7 port 52683 [preauth]\n".repeat(12)],
+])("A key is masked with %s between its lines", (_, between) => {
+  const footer = footerOf("PRIVATE KEY");
+  const logOf = (lines) => lines.map((line) => `app: ${line}\n`).join(between);
+  const whole = (body) => logOf([footer.replace("END", "BEGIN"), ...body, footer]);
+  const body = [`MIIE${base64Of(48).slice(0, 60)}`, ...bodyOf(64), "q7XkP2m9QAw="];
+  expect(masked(whole(body))).toBe(whole(body.map(stars)));
+  expect(masked(logOf([...bodyOf(64), footer]))).toBe(logOf([...bodyOf(64).map(stars), footer]));
+});
+
 test.each(["\n", "\r\n"])("The short last line is masked before %j", (newline) => {
   const body = [...bodyOf(64), "q7XkP2m9Aw=="];
   const logOf = (lines) => [...lines, footerOf("PRIVATE KEY"), ""].join(newline);

@@ -12,9 +12,9 @@ const MIN_FULL_BYTES: usize = 64;
 const MIN_ADJACENT_BYTES: usize = 16;
 /** `Proc-Type`, `DEK-Info` and an empty line may precede the body. */
 const MAX_HEADER_LINES: u32 = 4;
-/** Less than the context after a block. */
+/** How close to `-----END` a short last line must be if it looks like a word. */
 const MAX_END_DISTANCE_BYTES: usize = 512;
-/** The headers of two lines, and the other records between them, in a key without its start. */
+/** The headers of two lines, and the other records between them. Less than the context after a block. */
 const MAX_LINE_GAP_BYTES: usize = 4096;
 
 /** Two in five characters of Base64 are capitals. Paths, names and digests have far fewer, or no lowercase letters. */
@@ -40,8 +40,12 @@ function isWordOrNumber(start: usize, end: usize): bool {
   return at == end;
 }
 
-function precedesEnd(start: usize): bool {
-  for (let at = start; at < min(textEnd, start + MAX_END_DISTANCE_BYTES); at++) {
+function isMarker(at: usize): bool {
+  return hasWord(at, "-----begin") || hasWord(at, "-----end");
+}
+
+function precedesEnd(start: usize, maxBytes: usize): bool {
+  for (let at = start; at < min(textEnd, start + maxBytes); at++) {
     if (hasWord(at, "-----end")) return true;
   }
   return false;
@@ -67,7 +71,7 @@ export function maskPrivateKey(label: usize): void {
   let lines: u32 = 0;
   let isAdjacent = true;
   let hasHeaders = false;
-  for (const limit = min(textEnd, at + MAX_PEM_BYTES); at < limit && !hasWord(at, "-----"); ) {
+  for (const limit = min(textEnd, at + MAX_PEM_BYTES); at < limit && !isMarker(at); ) {
     const start = at;
     while (isBase64(byteAt(at)) && byteAt(at) != EQUALS) at++;
     if (at == start) {
@@ -90,7 +94,7 @@ export function maskPrivateKey(label: usize): void {
       const isLineEnd = next == NEWLINE || next == RETURN;
       const isInPlace = (isAdjacent && !hasHeaders) || (fullEnd != 0 && next == byteAt(fullEnd) && (isLineEnd || load<u64>(start - 8) == load<u64>(fullStart - 8)));
       const isLast = fullEnd != 0 && isInPlace && (bodyBytes + length) % 4 == 0;
-      const isBody = isLast && ((lines <= 1 && !isWordOrNumber(start, at)) || (precedesEnd(at) && (lines <= 1 || isEncoded(start, at))));
+      const isBody = isLast && (lines <= 1 ? !isWordOrNumber(start, at) || precedesEnd(at, MAX_END_DISTANCE_BYTES) : isEncoded(start, at) && precedesEnd(at, MAX_LINE_GAP_BYTES));
       isAdjacent = false;
       if (!isBody) continue;
     }
@@ -103,7 +107,7 @@ export function maskPrivateKey(label: usize): void {
 export function maskKeyRemainder(marker: usize): void {
   if (findKeyName(marker + 9) == 0) return;
   const floor = marker - min(marker - textStart, MAX_PEM_BYTES);
-  for (let at = marker, next = marker; at > floor && next - at < MAX_LINE_GAP_BYTES && !hasWord(at - 5, "-----"); ) {
+  for (let at = marker, next = marker; at > floor && next - at < MAX_LINE_GAP_BYTES && (at == marker || !isMarker(at)); ) {
     const end = at;
     while (at > floor && byteAt(at - 1) == EQUALS) at--;
     while (at > floor && isBase64(byteAt(at - 1)) && byteAt(at - 1) != EQUALS) at--;
